@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -17,7 +18,7 @@ func failedAssertion(t *testing.T, seed int) (string, *plan.File) {
 	dir := t.TempDir()
 	out, _ := replayPlanted(t, nil, "-test.run=^TestAssertions$", fmt.Sprint("-sim.seed=", seed), "-sim.dir="+dir,
 		"-sim.shrinktime=0")
-	f, err := plan.ReadFile(filepath.Join(dir, "TestAssertions", fmt.Sprintf("failure-%x.json", seed)))
+	f, err := migrate.ReadFailure(filepath.Join(dir, "TestAssertions", fmt.Sprintf("failure-%x.json", seed)))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

@@ -20,6 +20,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -93,7 +94,7 @@ func throughFile(t *testing.T, c plan.Case) plan.Case {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, err := plan.Decode(data)
+	f, err := migrate.DecodeFailure(data)
 	if err == nil {
 		c, err = f.Plan.Case()
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -53,7 +54,7 @@ func savedWords(t *testing.T) (dir, name string) {
 
 func readFile(t *testing.T, name string) *plan.File {
 	t.Helper()
-	f, err := plan.ReadFile(name)
+	f, err := migrate.ReadFailure(name)
 	if err != nil {
 		t.Fatal(err)
 	}

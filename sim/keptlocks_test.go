@@ -91,7 +91,7 @@ func TestCrashDoesNotHideADeadlock(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for _, d := range []time.Duration{5 * time.Second, 5 * time.Minute} {
 				_, text := failureOf(t, sim.Config{}, crashesAfter(d, func() { deadlock(new(account)) }))
-				wantAll(t, text, "deadlock: goroutines wait for each other's locks", "keptlocks_test.go")
+				wantAll(t, text, "deadlock: some goroutines are waiting for each other's locks", "keptlocks_test.go")
 			}
 		})
 	}

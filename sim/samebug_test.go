@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -33,7 +34,7 @@ func onlyFailure(t *testing.T, dir, report string) *plan.File {
 	if len(files) != 1 {
 		t.Fatalf("the failure files are %q:\n%s", files, report)
 	}
-	f, err := plan.ReadFile(files[0])
+	f, err := migrate.ReadFailure(files[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/terrella-go/terrella/internal/explain/wording"
 )
 
 // A clause is a part of a story.
@@ -73,7 +71,7 @@ func deeds(o *outcome) string {
 }
 
 func verdict(f *failure) string {
-	message, _, _ := strings.Cut(wording.Of(f.property, f.message), "\n")
+	message, _, _ := strings.Cut(f.message, "\n")
 	message = strings.TrimSuffix(message, ":")
 	where := ""
 	if f.where != "" {

@@ -37,20 +37,25 @@ func (p *program) judge(o *outcome) *failure {
 		f.message = "the test's function ended by runtime.Goexit"
 	case kernel.Deadlock:
 		f.property = "deadlock"
-		f.message = "all goroutines wait, and no timer is pending\n" + o.world.nodes.FormatStacks(o.result.Stacks)
+		f.message = "all goroutines are blocked, and no timer is pending\n" +
+			o.world.nodes.FormatStacks(o.result.Stacks)
 	case kernel.Unserved:
 		f.property = "deadlock"
-		f.message = fmt.Sprintf("all goroutines wait, some of them for a channel, timer or WaitGroup that was made outside of the world, which nobody there has served in %v of real time (Config.Watchdog):\n%s",
+		f.message = fmt.Sprintf("all goroutines are blocked, some of them on a channel, timer or WaitGroup that "+
+			"was made outside of the world, and nothing woke them within %v of real time (Config.Watchdog):\n%s",
 			p.config.Watchdog, o.world.nodes.FormatStacks(o.result.Stacks))
 	case kernel.LockCycle:
 		f.property = "deadlock"
-		f.message = "goroutines wait for each other's locks, while others go on:\n" + o.world.nodes.FormatStacks(waiting(o.result.Stacks))
+		f.message = "some goroutines are waiting for each other's locks, while the rest keep running:\n" +
+			o.world.nodes.FormatStacks(waiting(o.result.Stacks))
 	case kernel.Livelock:
 		f.property = "livelock"
-		f.message = fmt.Sprintf("at least %d scheduling decisions were made, and nobody waited (Config.MaxStill)%s", p.config.MaxStill, stacks())
+		f.message = fmt.Sprintf("goroutines kept running for at least %d scheduling decisions, "+
+			"without waiting for time to pass (Config.MaxStill)%s", p.config.MaxStill, stacks())
 	case kernel.Stuck:
 		f.property = "no yield"
-		f.message = fmt.Sprintf("a goroutine ran for %v of real time without coming to a scheduling point (Config.Watchdog; with Config.Preempt it loses its turn instead)%s", p.config.Watchdog, stacks())
+		f.message = fmt.Sprintf("a goroutine ran for %v of real time without coming to a scheduling point "+
+			"(Config.Watchdog; set Config.Preempt to preempt it instead)%s", p.config.Watchdog, stacks())
 	case kernel.StepLimit:
 		f.property = "step limit"
 		f.message = fmt.Sprintf("%d scheduling decisions were made without the test ending (Config.MaxSteps)%s", o.result.Steps, stacks())

@@ -292,7 +292,8 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 				blocked.Reset(left + outage)
 				return
 			}
-			w.failToCome(name, fmt.Sprintf("did not come true within %v, and its function has not returned for as long again", within), nil, within, at)
+			w.failToCome(name, fmt.Sprintf("did not come true within %v, "+
+				"and its function had still not returned after another %[1]v", within), nil, within, at)
 		})
 	})
 	defer kernel.Unmarked(0, func() { blocked.Stop() })

@@ -40,6 +40,22 @@ func TestVersion1IsWrittenAsItWasRead(t *testing.T) {
 	}
 }
 
+func TestReleasedBaselineOpensWhole(t *testing.T) {
+	const name = "testdata/released/6243aa2f.baseline"
+	f, err := Read(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text, _ := os.ReadFile(name); string(f.Encode()) != string(text) {
+		t.Errorf("the file is written as\n%s", f.Encode())
+	}
+	lost := plan.Anomaly{Kind: "lost effect", Request: "POST /sales/$value", Client: plan.SawAccepted}
+	lost = lost.Adding(plan.Difference{How: plan.Missing, Where: "GET /sales"})
+	if !f.Covers([]plan.Anomaly{lost}) || !f.Works("GET /sales") {
+		t.Errorf("it was read as %+v", f)
+	}
+}
+
 func TestFilesAsEditorsSaveThem(t *testing.T) {
 	want, text := sample(t)
 	for name, edited := range map[string]string{

@@ -245,8 +245,7 @@ func testRoot(w io.Writer, run goCommand, calling bool) error {
 			packages = append(packages, "./"+dir)
 		}
 	}
-	// Tests get their symbols, as they do by terrella test.
-	return run(w, ".", slices.Concat(testFlags(), []string{"-ldflags=-s=false"}, packages)...)
+	return run(w, ".", slices.Concat(testFlags(), packages)...)
 }
 
 func testDir(w io.Writer, dir string) error {

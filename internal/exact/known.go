@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -214,7 +214,7 @@ func (b *binary) replayKnown() (int, error) {
 	}
 	var differences []error
 	for i, name := range names {
-		file, err := plan.ReadFile(name)
+		file, err := migrate.ReadFailure(name)
 		if err != nil {
 			return i, err
 		}

@@ -320,31 +320,7 @@ func compact(value json.RawMessage) json.RawMessage {
 	return b.Bytes()
 }
 
-// ReadFile reads a failure file that the user has named. An error says what is wrong with it and what
-// to do; errors of the file system are those of package os to errors.Is.
-func ReadFile(name string) (*File, error) {
-	data, err := outside.ReadFile(name, MaxFile)
-	return read(name, data, err)
-}
-
-// ReadIn is ReadFile for a file that was found in a folder.
-func ReadIn(given *outside.Folders, name string) (*File, error) {
-	data, err := given.ReadFile(name, MaxFile)
-	return read(name, data, err)
-}
-
-func read(name string, data []byte, err error) (*File, error) {
-	if err != nil {
-		return nil, err
-	}
-	f, err := Decode(data)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	return f, nil
-}
-
-// Decode reads a failure file's contents.
+// Decode returns a failure file as it was written. Readers use package migrate, which also gives it today's form.
 func Decode(data []byte) (*File, error) {
 	f := new(File)
 	unknown, err := format.Decode(data, f)

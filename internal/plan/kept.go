@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
-	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
@@ -122,18 +121,6 @@ func (f *File) FirstPlan() *Plan {
 		return &f.Original.Plan
 	}
 	return &f.Plan
-}
-
-// FoundBySweep reports whether a sweep has found the failure. The files of release 29d296cd don't say
-// so, but then no count of seeds has led to it, and it had only one or two faults, both at calls.
-func (f *File) FoundBySweep() bool {
-	if f.Signature != nil || f.Swept {
-		return f.Swept
-	}
-	c, _ := f.FirstPlan().Case() // a plan that makes no sense has no faults
-	atTime := func(one faults.Fault) bool { return one.When.Edge == 0 }
-	few := len(c.Faults) == 1 || len(c.Faults) == 2
-	return f.Cause != nil && f.Rate(Seeds).Of == 0 && few && !slices.ContainsFunc(c.Faults, atTime)
 }
 
 // InAllSchedules reports whether the failure has occurred in each of several schedules that were tried.

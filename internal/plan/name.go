@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // NameIn returns the name under which a failure is to be saved in a directory. One seed may fail by one bug after another,
@@ -13,7 +15,8 @@ import (
 // and other failures get a number after the seed. The protected files are never replaced.
 func (f *File) NameIn(dir string, protected ...string) string {
 	return numbered(filepath.Join(dir, strings.TrimSuffix(f.FileName(), ".json")), func(name string) bool {
-		old, err := ReadFile(name)
+		data, _ := outside.ReadFile(name, MaxFile) // after an error, Decode fails too
+		old, err := Decode(data)
 		return err == nil && !old.Edited() && old.origin() == f.origin() && !isOneOf(name, protected)
 	})
 }

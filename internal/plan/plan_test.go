@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -31,7 +29,8 @@ func TestFilesReadAsTheyAreWritten(t *testing.T) {
 	if err := f.WriteFile(name); err != nil {
 		t.Fatal(err)
 	}
-	back, err := ReadFile(name)
+	written, _ := os.ReadFile(name)
+	back, err := Decode(written)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,9 +90,6 @@ func TestFilesThatAreNone(t *testing.T) {
 	}
 	if _, err := Decode(append(whole, "{}"...)); err == nil {
 		t.Error("two files in one are read as one")
-	}
-	if _, err := ReadFile(filepath.Join(t.TempDir(), "none.json")); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("a file that is not there: %v", err)
 	}
 }
 

@@ -41,6 +41,7 @@ func TestReleasedFilesOpenWhole(t *testing.T) {
 	for _, name := range []string{
 		"aeab153.json", "903b581.json", "schema2.json", "74a451b2.json", "cause.json", "29d296cd.json",
 		"da6ecf89-hold.json", "da6ecf89-serial.json", "da6ecf89-stronger.json", "da6ecf89-timers.json",
+		"6243aa2f-serial.json",
 	} {
 		t.Run(name, func(t *testing.T) {
 			data := released(t, name)

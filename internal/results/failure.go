@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/wording"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -50,9 +49,8 @@ func (f *Failure) Refused() bool { return f.Refusal }
 // Expected reports whether this is the failure of a planted bug, given the test's sim.Config.Expect.
 func (f *Failure) Expected(pattern string) bool {
 	matches, _ := regexp.MatchString(pattern, f.Title()) // package sim has checked the pattern
-	matchesReport, _ := regexp.MatchString(pattern, f.Reworded().Title())
 	matchesBroader, _ := regexp.MatchString(pattern, f.Broader().Title())
-	return (matches || matchesReport || matchesBroader) && !f.Refused()
+	return (matches || matchesBroader) && !f.Refused()
 }
 
 // Broader returns a copy of the failure with the property of which its own is a mild case; see [Broader].
@@ -60,13 +58,6 @@ func (f *Failure) Broader() *Failure {
 	broader := *f
 	broader.Property = Broader(f.Property)
 	return &broader
-}
-
-// Reworded returns a copy of the failure that has the message as a report prints it. The copy must not be stored.
-func (f *Failure) Reworded() *Failure {
-	shown := *f
-	shown.Message = wording.Of(f.Property, f.Message)
-	return &shown
 }
 
 // Title says in one line what failed.

@@ -6,6 +6,7 @@ import (
 	"iter"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -18,7 +19,7 @@ import (
 // serveVerify runs a failure again, as it was and in variations, and then all that go test would run. It
 // says what that tells about a fix.
 func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
-	file, err := plan.ReadFile(q.File)
+	file, err := migrate.ReadFailure(q.File)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +112,7 @@ func (s *server) saveFailing(t *trial.Trial, f *options.File, name string, v *wo
 			v.Others = append(v.Others, name)
 		}
 		file := s.pipeline.File(still)
-		file.Swept = file.Swept || f.FoundBySweep() && o.Case.Given
+		file.Swept = file.Swept || f.Swept && o.Case.Given
 		file.Sleeps = f.Sleeps // a sleep of the failed fix must still count as new
 		if err := file.WriteFile(name); err != nil {
 			return "", err

@@ -29,7 +29,7 @@ func raceFailure(reports string) *results.Failure {
 		}
 	}
 	one, other := both[0].Place(), both[1].Place()
-	f.Message = fmt.Sprintf("nothing puts the %s at %s:%d and the %s at %s:%d in order\n%s",
+	f.Message = fmt.Sprintf("the %s at %s:%d is not synchronized with the %s at %s:%d\n%s",
 		both[0].How, one.File, one.Line, both[1].How, other.File, other.Line, strings.TrimSpace(text.String()))
 	return f
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -152,7 +152,7 @@ func (r *Runner) readSaved() *savedFailures {
 func (s *savedFailures) read(name string, shared bool) {
 	var folders outside.Folders
 	_ = folders.Add(filepath.Dir(name)) // else the file is not in it, which is said of it
-	file, err := plan.ReadIn(&folders, name)
+	file, err := migrate.ReadFailureIn(&folders, name)
 	switch {
 	case err == nil && file.Test == s.t.Name():
 		s.files = append(s.files, &options.File{Name: filepath.ToSlash(name), File: file})

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
@@ -145,7 +146,7 @@ func (s *server) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	f := &options.File{Name: q.File, File: new(plan.File)}
 	if q.File != "" {
 		var err error
-		if f.File, err = plan.ReadFile(q.File); err == nil {
+		if f.File, err = migrate.ReadFailure(q.File); err == nil {
 			err = s.foreign(f)
 		}
 		if err != nil {

@@ -119,12 +119,8 @@ const StuckWork = "stuck work"
 
 // NameCovers is [Covers] for a name that a test has given to sim.World.Accept. Only the first line of a
 // message counts, since the others hold stacks and histories in which a name may occur by chance.
-//
-// A name may also quote a report that has reworded the message. It then needs three words, so that a short name that
-// was meant for another failure does not begin to hide this one.
 func NameCovers(name string, f *results.Failure) bool {
-	quotesReport := len(strings.Fields(name)) >= 3 && nameMatches(name, f.Reworded())
-	return nameMatches(name, f) || nameMatches(name, f.Broader()) || quotesReport
+	return nameMatches(name, f) || nameMatches(name, f.Broader())
 }
 
 func nameMatches(name string, f *results.Failure) bool {

@@ -96,6 +96,12 @@ func TestReleasedCodeAndChangesOpenWhole(t *testing.T) {
 	}
 }
 
+func TestReleasedTraceOfSerialOpensWhole(t *testing.T) {
+	if run := openWhole(t, "6243aa2f.trace"); run.Test != "TestSales" || len(run.Messages) == 0 {
+		t.Errorf("the trace of %q has %d messages", run.Test, len(run.Messages))
+	}
+}
+
 // openWhole returns a released trace, which must have no unknown field, and must be written again as it was.
 func openWhole(t *testing.T, name string) *Run {
 	t.Helper()

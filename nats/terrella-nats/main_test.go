@@ -15,6 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/campaign/remote"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -112,7 +113,7 @@ example/a TestA: seed 0x0: one value
 	if !ok {
 		t.Fatalf("the report is\n%s\nwant\n%s", &out, want)
 	}
-	if got, err := plan.ReadFile(filepath.Join(dir, "out", strings.TrimSpace(fetched))); err != nil || got.Property != "one value" {
+	if got, err := migrate.ReadFailure(filepath.Join(dir, "out", strings.TrimSpace(fetched))); err != nil || got.Property != "one value" {
 		t.Errorf("%q holds %+v, %v", fetched, got, err)
 	}
 }

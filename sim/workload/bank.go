@@ -165,7 +165,7 @@ func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final [
 	}
 	for i, found := range final {
 		if !maps.Equal(found, final[0]) {
-			f.add(replicasDiffer, nil, "after healing %s has %v, and %s has %v",
+			f.add(replicasDiffer, nil, "after the faults ended, %s has %v, but %s has %v",
 				servers[0], final[0], servers[i], found)
 			return
 		}
@@ -188,11 +188,11 @@ func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final [
 			least, most = least+min(amount, 0), most+max(amount, 0)
 		}
 		if found < least || found > most {
-			f.add(wrongBalance, nil, "account %s has %d after healing; its transfers allow %d to %d",
+			f.add(wrongBalance, nil, "account %s has %d after the faults ended, but its transfers only allow %d to %d",
 				a, found, least, most)
 		} else if !canReach(found-certain[a], unsure[a]) {
-			f.add(wrongBalance, nil, "account %s has %d after healing; the transfers that succeeded leave %d, and "+
-				"no choice among the %d of unknown outcome makes up the difference",
+			f.add(wrongBalance, nil, "account %s has %d after the faults ended, but the successful transfers leave %d, "+
+				"and no combination of the %d with an unknown outcome explains the difference",
 				a, found, certain[a], len(unsure[a]))
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 const (
@@ -91,8 +93,8 @@ func (w *watching[C]) catchUp(target int64) {
 			return
 		case silent < 0 && len(unfinished) > 0 && now-since >= r.Recovery:
 			p := unfinished[0]
-			r.verdict.notLive(noRecovery, fmt.Sprintf("%v after healing, watches through %s get no further than "+
-				"revision %d of %d; %v", r.Recovery, p.server, p.from-1, target, p.errs))
+			r.verdict.notLive(noRecovery, fmt.Sprintf("%s after the faults ended, watches through %s are still "+
+				"stuck at revision %d of %d; %v", source.Minutes(r.Recovery), p.server, p.from-1, target, p.errs))
 			return
 		}
 	}
@@ -154,9 +156,9 @@ func (w *watching[C]) fallsSilent(s stream, target int64, waited time.Duration) 
 		}
 	}
 	w.r.verdict.of(&w.h).add("watch falls silent", suspects, "%v, called at %v, is still open, but has delivered "+
-		"nothing after revision %d for %v since healing, although there is revision %d (if its server has lost "+
-		"power, the client may lack keep-alive probes)",
-		s.in, s.began.Round(time.Millisecond), s.next-1, waited, target)
+		"nothing beyond revision %d for %s after the faults ended, although revision %d exists (if its server has "+
+		"lost power, the client may lack keep-alive probes)",
+		s.in, s.began.Round(time.Millisecond), s.next-1, source.Minutes(waited), target)
 }
 
 // closeStreams ends the watches that are still open.

@@ -40,8 +40,9 @@ func (j *working[C]) checkDoublingEnds() {
 		if last {
 			job := doubled[0].In.value
 			r.verdict.of(&j.h).add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times, long after "+
-				"healing; new jobs were doubled in %d rounds in a row, as when two workers own the same jobs, "+
-				"or finished work is not committed", doubledValue(job), when(doubled[0].Call), j.results[job], rounds)
+				"the faults ended; new jobs were duplicated in %d rounds in a row, so two workers may own the same "+
+				"jobs, or finished work may not be committed",
+				doubledValue(job), when(doubled[0].Call), j.results[job], rounds)
 			return
 		}
 	}

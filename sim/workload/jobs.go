@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -185,9 +186,9 @@ func (j *working[C]) judge() bool {
 // worker up.
 func (j *working[C]) explain(f *findings, missing []submission) {
 	r, accepted := j.r, len(j.accepted())
-	tell := func(property string, op submission, why string) {
-		f.add(property, nil, "%s was accepted at %v, and has no result after healing%s (%d of %d have none)",
-			lostValue(op.In.value), when(op.Return), why, len(missing), accepted)
+	tell := func(property string, op submission, fate string) {
+		f.add(property, nil, "%s was accepted at %v, but %s (unfinished jobs: %d of %d)",
+			lostValue(op.In.value), when(op.Return), fate, len(missing), accepted)
 	}
 	var pending []string
 	if j.Pending != nil {
@@ -206,11 +207,12 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	}
 	i := slices.IndexFunc(missing, func(op submission) bool { return !slices.Contains(pending, op.In.value) })
 	if i < 0 {
-		tell(stuckJob, missing[0], cmp.Or(j.behindHalfOpen(missing[0].In.value), "; it is still pending"))
+		tell(stuckJob, missing[0], cmp.Or(j.behindHalfOpen(missing[0].In.value),
+			"is still pending after the faults ended"))
 		return
 	}
 	if j.Pending == nil && control.OfWorld(r.w).Hangs(j.hasty(j.Redelivery)) {
-		tell(stuckJob, missing[i], "; a goroutine of the system hangs")
+		tell(stuckJob, missing[i], "still has no result after the faults ended, and a goroutine of the system hangs")
 		return
 	}
 	if !r.insist(kindOfCall("submit", &j.h), j.submit) {
@@ -223,19 +225,20 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	}
 	switch {
 	case len(j.missing()) == len(all) && len(j.results) > 0:
-		r.verdict.notLive(neverSucceeded, fmt.Sprintf("no job has got a result in this world; Results returns only other "+
-			"names than those of jobs, such as %q", slices.Min(slices.Collect(maps.Keys(j.results)))))
+		r.verdict.notLive(neverSucceeded, fmt.Sprintf("no job completed in this world; Results returns only names "+
+			"that belong to no job, such as %q", slices.Min(slices.Collect(maps.Keys(j.results)))))
 	case j.results[job] > 0:
-		tell(stuckJob, missing[i], ", until a new job is submitted")
+		tell(stuckJob, missing[i], "stayed stuck after the faults ended, until a new job was submitted")
 	case j.results[newest] == 0 && j.Pending == nil:
-		tell(stuckJob, missing[i], "; a new job gets none either")
+		tell(stuckJob, missing[i], "still has no result after the faults ended, and new jobs don't complete either")
 	case j.Pending != nil:
-		tell(lostJob, missing[i], "; it is not pending either")
+		tell(lostJob, missing[i], "is neither done nor pending after the faults ended")
 	default:
 		if why := j.behindHalfOpen(job); why != "" {
 			tell(stuckJob, missing[i], why)
 		} else {
-			tell(lostJob, missing[i], fmt.Sprintf(", not even in %v; a new job does get one", j.Redelivery))
+			tell(lostJob, missing[i], "still has no result "+source.Minutes(j.Redelivery)+
+				" after the faults ended, although new jobs complete")
 		}
 	}
 }
@@ -248,6 +251,6 @@ func (j *working[C]) behindHalfOpen(job string) string {
 	if len(ends) == 0 || !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, done) || !done() {
 		return ""
 	}
-	return ", until the half-open connections " + strings.Join(ends, " and ") +
-		" time out; the session of a client that is gone may hold a lock for so long"
+	return "stayed stuck after the faults ended, until the half-open connections " + strings.Join(ends, " and ") +
+		" timed out; a dead client's session may hold a lock for that long"
 }

@@ -82,8 +82,8 @@ func TestJobsTellLostDoubledAndStuckApart(t *testing.T) {
 		pending, once  bool
 		property, says string // "" if the system is right
 	}{
-		{"drops a job", false, false, "lost job", "a new job does get one"},
-		{"drops a job", true, false, "lost job", "it is not pending either"},
+		{"drops a job", false, false, "lost job", "although new jobs complete"},
+		{"drops a job", true, false, "lost job", "is neither done nor pending"},
 		{"runs a job again", false, true, "doubled job", "was done 2 times"},
 		{"runs a job again", false, false, "", ""},
 		{"has two owners", false, false, "doubled job", "was done 2 times, long after"},
@@ -92,9 +92,9 @@ func TestJobsTellLostDoubledAndStuckApart(t *testing.T) {
 		{"fans out", false, false, "", ""},
 		{"has two owners until a lease ends", false, false, "", ""},
 		{"doubles now and then", false, false, "", ""},
-		{"sets a job aside", true, false, "stuck job", "it is still pending"},
-		{"stops working", false, false, "stuck job", "a new job gets none either"},
-		{"misses a wake-up", false, false, "stuck job", "until a new job is submitted"},
+		{"sets a job aside", true, false, "stuck job", "is still pending"},
+		{"stops working", false, false, "stuck job", "new jobs don't complete either"},
+		{"misses a wake-up", false, false, "stuck job", "until a new job was submitted"},
 		{"refuses and writes", false, false, "phantom value", "its submission had failed"},
 		{"lists other names", false, false, "never succeeded", "a row from before the test"},
 		{"retries late", true, true, "", ""},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // This file checks that each kind of operation works again after healing.
@@ -154,13 +155,15 @@ func (v *verdict) giveUpOn(server string, k kind, waited time.Duration, errs err
 
 // stillFails returns the message for a kind of operation that does not work after healing.
 func (k kind) stillFails(where string, waited time.Duration, errs errorCounts) string {
-	n, last := k.successes()
-	if n == 0 {
-		return fmt.Sprintf("no %s has succeeded in this world, not even%s in %v after healing; %v",
-			k.name, where, waited, errs)
+	after := source.Minutes(waited) + " after the faults ended"
+	switch n, last := k.successes(); {
+	case n > 0:
+		return fmt.Sprintf("a final %s%s still fails %s, although %d succeeded in this world, most recently at %v; %v",
+			k.name, where, after, n, last, errs)
+	case where != "":
+		return fmt.Sprintf("no %s succeeded in this world, and it still fails%s %s; %v", k.name, where, after, errs)
 	}
-	return fmt.Sprintf("%v after healing, a final %s%s still fails, although %d succeeded in this world, the last "+
-		"at %v; %v", waited, k.name, where, n, last, errs)
+	return fmt.Sprintf("no %s succeeded in this world, even %s; %v", k.name, after, errs)
 }
 
 // errorCounts count errors in the order of their first occurrence. Errors that differ only in numbers, such as ports

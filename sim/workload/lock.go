@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
 )
@@ -185,8 +186,8 @@ func (k *locking[C]) abandon(lock string) {
 	}
 	node.Kill()
 	if errs, free := r.repeat(patience, isFree); !free {
-		r.verdict.of(&k.h).add("lease never ends", nil, "%s has a lease of %v, but nobody gets it in %v after its "+
-			"holder has died; %v", lock, k.Lease, patience, errs)
+		r.verdict.of(&k.h).add("lease never ends", nil, "%s has a lease of %v, but still can't be acquired %s "+
+			"after its holder died; %v", lock, k.Lease, source.Minutes(patience), errs)
 	}
 }
 

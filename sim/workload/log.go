@@ -187,8 +187,8 @@ func checkLog(f *findings, ops []logOp) {
 		for i, record := range op.Out {
 			if record.Offset < next {
 				ordered = false
-				f.add("wrong order", []int{op.ID}, "%v is returned by %v, where offset %d or more is due",
-					op.Out[i:i+1], op.In, next)
+				f.add("wrong order", []int{op.ID}, "%v returns %v, but the next offset should be at least %d",
+					op.In, op.Out[i:i+1], next)
 			}
 			next = record.Offset + 1
 		}

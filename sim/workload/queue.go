@@ -247,8 +247,8 @@ func checkDelivered(f *findings, ops []queueOp, acks bool) {
 		return op.In.kind != "put" || op.Outcome != checker.OutcomeOK || delivered[op.In.value]
 	})
 	if len(lost) > excused {
-		f.add(lostWrite, nil, "%s was acknowledged through %s at %v, and never delivered (%d were not; "+
-			"takes of unknown outcome explain %d)",
+		f.add(lostWrite, nil, "%s was acknowledged through %s at %v, but never delivered (undelivered values: %d; "+
+			"calls of Take with an unknown outcome can explain %d)",
 			lostValue(lost[0].In.value), lost[0].In.server, when(lost[0].Return), len(lost), excused)
 	}
 }

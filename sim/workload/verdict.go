@@ -223,15 +223,15 @@ func checkFinal(f *findings, servers []string, final [][]string, wanted []acknow
 		return slices.ContainsFunc(has, func(values map[string]bool) bool { return values[a.value] })
 	})
 	if len(final) > 0 && len(lost) > 0 {
-		f.add(lostWrite, nil, "%s was %s, and no server has it after healing (%d of %d are lost)",
+		f.add(lostWrite, nil, "%s was %s, but no server has it after the faults ended (lost writes: %d of %d)",
 			lostValue(lost[0].value), lost[0].how, len(lost), len(wanted))
 	}
 	for i, values := range final {
 		for j := range final {
 			if k := slices.IndexFunc(values, func(value string) bool { return !has[j][value] }); k >= 0 {
 				f.add(replicasDiffer, nil,
-					"%s is read through %s after healing, but not through %s (they have %d and %d)",
-					wrongValue(values[k]), servers[i], servers[j], len(has[i]), len(has[j]))
+					"%s returns %s after the faults ended, but %s does not (they have %d and %d values)",
+					servers[i], wrongValue(values[k]), servers[j], len(has[i]), len(has[j]))
 			}
 		}
 	}

@@ -266,6 +266,6 @@ func (c *watchCheck) checkStream(events []Event, op *watchOp) {
 	if slices.ContainsFunc(missed, func(due change) bool { return due.Value != "" }) {
 		property = "watch misses an event"
 	}
-	c.add(property, []int{missed[0].op.ID, op.ID}, "%s is left out by %s which goes on to revision %d (it misses %d)",
-		describe(missed[0].Event), watch, last, len(missed))
+	c.add(property, []int{missed[0].op.ID, op.ID}, "%s skips %s, and continues to revision %d (missed events: %d)",
+		watch, describe(missed[0].Event), last, len(missed))
 }

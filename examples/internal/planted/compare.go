@@ -13,6 +13,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -89,7 +90,7 @@ func (p *pair) compare(ctx context.Context) error {
 
 // kept returns the plan that was kept, or nil if there is none or if it misses the bug.
 func (p *pair) kept(ctx context.Context) (*plan.Plan, error) {
-	f, err := plan.ReadFile(p.file())
+	f, err := migrate.ReadFailure(p.file())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -136,7 +137,7 @@ func (p *pair) keep(ctx context.Context, work string) error {
 	if a.Kept.File == "" {
 		return fmt.Errorf("the failure of %s at seed %#x was not kept: %+v", p.test, uint64(world.Seed), *a.Kept)
 	}
-	f, err := plan.ReadFile(filepath.Join(work, a.Kept.File))
+	f, err := migrate.ReadFailure(filepath.Join(work, a.Kept.File))
 	if err != nil {
 		return err
 	}

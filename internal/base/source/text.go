@@ -17,6 +17,14 @@ func Count[N int | uint64](n N, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
+// Minutes returns a duration as a sentence has it: "3 minutes", but "1m30s" or "2h0m0s".
+func Minutes(d time.Duration) string {
+	if d <= 0 || d >= time.Hour || d%time.Minute != 0 {
+		return d.String()
+	}
+	return Count(int(d/time.Minute), "minute")
+}
+
 // ByFrequency lists names with their counts, the most frequent first.
 func ByFrequency(counts map[string]int) string {
 	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/migrate"
 )
 
 const off = "-sim.snapshots=false"
@@ -57,7 +57,7 @@ func TestFailureFilesAreTheSame(t *testing.T) {
 		r.says(t, "a line is lost")
 		names, _ := filepath.Glob(r.path("failures/*/*.json"))
 		for _, name := range names {
-			f, err := plan.ReadFile(name)
+			f, err := migrate.ReadFailure(name)
 			must(t, err)
 			contents = append(contents, fmt.Sprint(f.Plan.Hash(), f.Found.Schedule, f.Found.Events))
 		}

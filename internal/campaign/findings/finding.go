@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/stored"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/samebug"
 )
@@ -112,9 +113,6 @@ func FromFile(f *plan.File, name string) *Finding {
 	}
 	if f.Waits != nil && f.Site.Func == "" {
 		out.Site = *f.Waits
-	}
-	if saysNoEnd(f) {
-		out.readEnd()
 	}
 	if f.Plan.Faults != nil {
 		out.Faults = len(*f.Plan.Faults)
@@ -230,7 +228,7 @@ func Read(name string) (*Finding, error) {
 
 // ReadIn is Read for a file that was found in a folder.
 func ReadIn(given *outside.Folders, name string) (*Finding, error) {
-	f, err := plan.ReadIn(given, name)
+	f, err := migrate.ReadFailureIn(given, name)
 	if err != nil {
 		return nil, err
 	}
@@ -249,6 +247,13 @@ func firstFile(given *outside.Folders, names ...string) string {
 		}
 	}
 	return ""
+}
+
+// convert gives a stored finding today's form. The finding may be nil.
+func (f *Finding) convert() {
+	if f != nil {
+		f.Message, f.Signature = migrate.Message(f.Property, f.Message, f.Signature)
+	}
 }
 
 func (f *Finding) check() error {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -284,7 +285,7 @@ func BenchmarkBuckets10000(b *testing.B) {
 	for b.Loop() {
 		var s Set
 		for _, d := range data {
-			f, err := plan.Decode(d)
+			f, err := migrate.DecodeFailure(d)
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -53,7 +53,7 @@ func (f *Finding) precision() int {
 	switch {
 	case !f.investigated():
 		return 0
-	case f.Signature == nil: // it is from release 29d296cd
+	case f.Signature == nil:
 		return 1
 	}
 	return 2

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/stored"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -132,6 +133,10 @@ func decodeRecord(data []byte) (*Record, error) {
 		}
 		if i > 0 && strings.Compare(r.Entries[i-1].Key, e.Key) >= 0 {
 			return nil, fmt.Errorf("is no record of findings: buckets[%d]: the key %q stands twice or out of order", i, e.Key)
+		}
+		e.Smallest.convert()
+		if e.Before != nil {
+			e.Before.Smallest.convert()
 		}
 		if e.Smallest != nil && e.Smallest.Key().Text != e.Key {
 			e.Smallest.Joins = e.Key
@@ -275,7 +280,7 @@ func contents(given *outside.Folders, name string) json.RawMessage {
 	if err != nil {
 		return nil
 	}
-	if _, err := plan.Decode(data); err != nil {
+	if _, err := migrate.DecodeFailure(data); err != nil {
 		return nil
 	}
 	return data

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -171,7 +172,7 @@ func TestRecordFile(t *testing.T) {
 	if !bytes.Equal(first, second) {
 		t.Errorf("what was read and written is another file:\n%s\n%s", first, second)
 	}
-	f, err := plan.Decode(back.Entries[0].Failure)
+	f, err := migrate.DecodeFailure(back.Entries[0].Failure)
 	if err != nil || f.Property != "a" {
 		t.Errorf("the failure kept in the record: %v", err)
 	}

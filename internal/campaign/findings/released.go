@@ -4,42 +4,19 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
-
-// saysNoEnd reports whether a failure file leaves out how its world ended, as those of release
-// aeab153 do. They have the same schema as those of 903b581, but name no strategy.
-func saysNoEnd(f *plan.File) bool {
-	return f.Schema == 1 && f.Found.Strategy == "" && f.Ended == "" && f.Waits == nil
-}
-
-// limits are the properties of worlds that a limit has stopped. Release aeab153 does not count a
-// livelock among them.
-var limits = []string{"step limit", "time limit", "real-time limit", "memory limit", "no yield"}
-
-// readEnd takes the kind of a failure and the place of a deadlock from its property and message,
-// as release aeab153 does. The keys of stored buckets depend on these rules.
-func (f *Finding) readEnd() {
-	switch {
-	case f.Kind != Property:
-	case f.Property == "" && strings.HasPrefix(f.Message, "panic in "):
-		f.Kind = Crash
-	case f.Site.Func != "":
-	case slices.Contains(limits, f.Property):
-		f.Kind = Unfinished
-	case f.Property == "deadlock":
-		f.Site = deadlockSite(f.Message, f.Package)
-	}
-}
 
 // currentKey returns the key that the same failure gets if this release finds it.
 func (f Finding) currentKey() string {
 	f.Joins = ""
-	f.readEnd()
+	if f.Kind == Property {
+		file := plan.File{Package: f.Package, Property: f.Property, Message: f.Message, Site: f.Site}
+		migrate.ReadEnding(&file)
+		f.Kind, f.Site = KindOf(file.Ended), *cmp.Or(file.Waits, &f.Site)
+	}
 	if f.Kind == Property && f.Property == "livelock" && f.Site.Func == "" {
 		f.Kind = Unfinished
 	}
@@ -108,47 +85,3 @@ var number = regexp.MustCompile(`\d+`)
 
 // wording returns what a failure says, without its numbers.
 func (f *Finding) wording() string { return number.ReplaceAllString(f.sentence(), "#") }
-
-// These match the stacks in the message of a deadlock, as release aeab153 prints them.
-var (
-	stackBegins = regexp.MustCompile(`(?m)^goroutine \d+ \[`)
-	waitsFor    = regexp.MustCompile(`(?m)^ +waits for a lock of goroutine \d+$`)
-	stackFrame  = regexp.MustCompile(`(?m)^    (\S.*)\n        (.+):(\d+)$`)
-)
-
-// deadlockSite returns a place in the program that waits for a lock of another goroutine. Of several
-// it is the one whose function comes first by its name.
-func deadlockSite(message, pkg string) plan.Site {
-	var best plan.Site
-	for _, stack := range stackBegins.Split("\n"+message, -1)[1:] {
-		if !waitsFor.MatchString(stack) {
-			continue
-		}
-		for _, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
-			if !ofProgram(m[1], pkg) {
-				continue
-			}
-			if line, err := strconv.Atoi(m[3]); err == nil && (best.Func == "" || m[1] < best.Func) {
-				best = plan.Site{Func: m[1], File: source.ShortFile(m[2]), Line: line}
-			}
-			break
-		}
-	}
-	return best
-}
-
-// ofProgram reports whether a function is the program's, and not Go's or the simulator's: its import
-// path begins with a domain, or as that of the test does.
-func ofProgram(fn, pkg string) bool {
-	if own, ok := strings.CutPrefix(fn, "github.com/terrella-go/terrella/"); ok {
-		for _, p := range []string{"sim.", "sim/", "net.", "disk.", "clock.", "checker.", "internal/"} {
-			if strings.HasPrefix(own, p) {
-				return false
-			}
-		}
-	}
-	first, _, _ := strings.Cut(fn, "/")
-	home, _, _ := strings.Cut(pkg, "/")
-	return first != fn && strings.Contains(first, ".") ||
-		pkg != "" && (first == home || strings.HasPrefix(first, home+"."))
-}

@@ -12,6 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -85,11 +86,13 @@ func TestReleasedFilesOpenWhole(t *testing.T) {
 			t.Errorf("campaign.json of %s is written again as\n%s", release, got)
 		}
 		r := releasedRecord(t, release)
-		if got := written(t, r.Write); !bytes.Equal(got, released(t, release, "findings.json")) {
+		// The smallest failure of a bucket has got today's words, and nothing else has changed.
+		got := bytes.ReplaceAll(written(t, r.Write), []byte("goroutines are blocked,"), []byte("goroutines wait,"))
+		if !bytes.Equal(got, released(t, release, "findings.json")) {
 			t.Errorf("findings.json of %s is written again as\n%s", release, got)
 		}
 		for _, e := range r.Entries {
-			if _, err := plan.Decode(e.Failure); e.Extra != nil || e.Smallest.File != "" && err != nil {
+			if _, err := migrate.DecodeFailure(e.Failure); e.Extra != nil || e.Smallest.File != "" && err != nil {
 				t.Errorf("%s, bucket %s: unknown members %q, its failure: %v", release, e.ID, e.Extra, err)
 			}
 		}
@@ -103,7 +106,7 @@ func TestReleasedAssertionKeepsItsBucket(t *testing.T) {
 		t.Errorf("it is written again as\n%s", got)
 	}
 	e := r.Entries[0]
-	file, err := plan.Decode(e.Failure)
+	file, err := migrate.DecodeFailure(e.Failure)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,14 +134,42 @@ func TestReleasedCauseKeepsItsBucket(t *testing.T) {
 	if got := written(t, summary.Write); string(got) != want {
 		t.Errorf("campaign.json is written again as\n%s", got)
 	}
-	file, err := plan.Decode(r.Entries[0].Failure)
+	file, err := migrate.DecodeFailure(r.Entries[0].Failure)
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := []*Finding{FromFile(file, "x.json")}
 	Join(found, summary.Counted, r)
-	if b := setOf(t, found, summary.Counted).Buckets()[0]; b.Key.ID != bucket || b.Count != 2 || !file.FoundBySweep() {
-		t.Errorf("the failure is one of %d in the bucket %v; found by a sweep: %v", b.Count, b.Key, file.FoundBySweep())
+	if b := setOf(t, found, summary.Counted).Buckets()[0]; b.Key.ID != bucket || b.Count != 2 || !file.Swept {
+		t.Errorf("the failure is one of %d in the bucket %v; found by a sweep: %v", b.Count, b.Key, file.Swept)
+	}
+}
+
+// The record of 6243aa2f has a finding of workload.Serial, and a failure whose check has other words today.
+func TestRewordedFailureKeepsItsBucket(t *testing.T) {
+	r := releasedRecord(t, "6243aa2f")
+	data := released(t, "6243aa2f", "night/campaign.json")
+	summary, err := decodeSummary(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := written(t, summary.Write); !bytes.Equal(got, data) {
+		t.Errorf("campaign.json is written again as\n%s", got)
+	}
+	for i, bucket := range []string{"fdfee5c2", "085d5c0d"} {
+		e := r.Entries[i]
+		file, err := migrate.DecodeFailure(e.Failure)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found := FromFile(file, "x.json")
+		Join([]*Finding{found}, nil, r)
+		if got := found.Key().ID; got != bucket || !e.holds(found) {
+			t.Errorf("the failure of %s is in the bucket %s; its entry holds it: %t", bucket, got, e.holds(found))
+		}
+	}
+	if got := r.Entries[0].Smallest.Message; !strings.Contains(got, "after the faults ended") {
+		t.Errorf("the message is still %q", got)
 	}
 }
 
@@ -164,7 +195,7 @@ func TestReleasedSignatureKeepsItsBucket(t *testing.T) {
 	if e.Smallest.Signature == nil || e.Smallest.Cause.Stronger == nil {
 		t.Errorf("the finding is read as %+v", e.Smallest)
 	}
-	file, err := plan.Decode(e.Failure)
+	file, err := migrate.DecodeFailure(e.Failure)
 	if err != nil {
 		t.Fatal(err)
 	}

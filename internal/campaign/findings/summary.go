@@ -184,6 +184,7 @@ func decodeSummary(data []byte) (*Summary, error) {
 		if err := f.check(); err != nil {
 			return nil, fmt.Errorf("findings[%d]: %w", i, err)
 		}
+		f.convert()
 	}
 	for i, c := range s.Counted {
 		if c.Key == "" || c.Failures < 0 {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -259,7 +260,7 @@ func (w *Worker) keep(ctx context.Context, test string, failing worker.Keep, r *
 	}
 	k := answer.Kept
 	r.File, r.Trace, r.Page = filepath.Join(dir, k.File), filepath.Join(dir, k.Trace), filepath.Join(dir, k.Page)
-	if f, err := plan.ReadFile(r.File); err == nil {
+	if f, err := migrate.ReadFailure(r.File); err == nil {
 		r.Turn, r.Message, r.Site = f.Turn, f.Message, f.Site
 	}
 }

@@ -35,7 +35,7 @@ var readsFraming = map[string]string{
 
 // readsReleased are the files that may look for sentences of a release, which can't change any more.
 var readsReleased = map[string]string{
-	"internal/campaign/findings/released.go": "failure files of aeab153 tell a panic or the place of a deadlock only in words",
+	"internal/migrate/ending.go": "failure files of aeab153 tell a panic or the place of a deadlock only in words",
 }
 
 // searchers are the functions that look for a text in another, by their packages.

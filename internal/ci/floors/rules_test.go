@@ -13,7 +13,7 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan results worker cover samebug search/... serial/... viewer runner/... campaign/... " +
+	"machine/... requests faults plan migrate results worker cover samebug search/... serial/... viewer runner/... campaign/... " +
 	"snapshot baseline"
 
 // readsFlow is what all packages may import that work on the linked messages of a run.
@@ -115,9 +115,10 @@ var rules = []rule{
 	{"internal/requests", "base/outside base/protocol base/source serial/state",
 		"it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
-	{"internal/results", "base/outside base/source explain/wording faults plan", "it is plain data, from any process"},
+	{"internal/results", "base/outside base/source faults plan", "it is plain data, from any process"},
 	{"internal/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel plan results",
 		"it is what processes have in common"},
+	{"internal/migrate", "base/outside base/source faults plan samebug", "it gives stored failures today's form"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
 	{"internal/serial/suite", "base/protocol base/source plan serial serial/state results",
@@ -125,7 +126,6 @@ var rules = []rule{
 	{"internal/serial", "base/source plan serial/compare serial/state trace results",
 		"it judges what worlds have recorded"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
-	{"internal/explain/wording", "", "it turns one text into another"},
 	{"internal/explain/action", "base/protocol trace", "it is the one reader of events"},
 	{"internal/explain/sqltext", "", "it reads the text of one statement"},
 	{"internal/explain/match", "base/source", "it searches texts, and knows nothing of runs"},
@@ -147,7 +147,7 @@ var rules = []rule{
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
 		"explain/database explain/writers explain/datadiff explain/interleave " +
-		"explain/match explain/flow explain/departure explain/wording",
+		"explain/match explain/flow explain/departure",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
@@ -162,7 +162,7 @@ var rules = []rule{
 		"it is given a program that runs worlds"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
-	{"internal/runner/options", "base/prng base/shell plan worker",
+	{"internal/runner/options", "base/prng base/shell migrate plan worker",
 		"it only reads how the test binary was started and built"},
 	{"internal/runner/catalogue", "base/project worker", "it only reads sources"},
 	{"internal/search/pool", "base/shell kernel plan trace results worker",
@@ -175,14 +175,14 @@ var rules = []rule{
 		"it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults kernel plan runner/options search/pool runner/report " +
 		"runner/variations explain/story samebug search/sweep trace results worker", "it is given a function that runs worlds"},
-	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
-	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
+	{"internal/runner/accept", "base/shell migrate plan runner/options samebug search/pool", "it reads files, and runs no world"},
+	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults migrate plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations " +
 		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner/changed", "base/subprocess", "it reads git and Go, and knows no world"},
 	{"internal/runner/overview", "base/github base/source plan results", "it shows what it is given"},
 	{"internal/runner", "base/... baseline cover kernel machine/withheld " +
-		"faults plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
+		"faults migrate plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
@@ -201,7 +201,7 @@ var rules = []rule{
 		"it starts what the reader has described"},
 	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
 		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
-	{"sim/workload", "base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
+	{"sim/workload", "base/source base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
 		"requests sim sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace results",
@@ -235,7 +235,7 @@ var rules = []rule{
 		"it is linked into the tests of others"},
 
 	{"internal/campaign/findings", "base/github base/outside base/shell base/source base/stored base/wholefile cover " +
-		"faults plan samebug worker",
+		"faults migrate plan samebug worker",
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
 	{"internal/campaign", "base/cache base/golist base/outside base/prng base/secrets base/source base/subprocess " +
@@ -243,7 +243,7 @@ var rules = []rule{
 		"it runs processes, and no world"},
 	{"internal/campaign/remote", "campaign plan worker",
 		"it is what campaigns and programs that keep queues have in common"},
-	{"internal/campaign/flaky", "campaign plan worker", "it runs processes, and no world"},
+	{"internal/campaign/flaky", "campaign migrate plan worker", "it runs processes, and no world"},
 
 	{"cmd/terrella/internal/tree", "base/outside base/project base/source campaign/findings",
 		"it only reads directories"},
@@ -272,13 +272,13 @@ var rules = []rule{
 	{"internal/bugs", "", "its programs know nothing of worlds"},
 	{"internal/ci/measure", "base/shell base/wholefile plan toolchain results worker",
 		"it builds tests and runs their worlds, whatever is measured"},
-	{"internal/exact", "ci/measure plan worker", "it builds and compares tests"},
+	{"internal/exact", "ci/measure migrate plan worker", "it builds and compares tests"},
 	{"internal/exact/worlds", "", "there are only tests in it"},
-	{"internal/exact/replays", "base/wholefile ci/measure plan results worker",
+	{"internal/exact/replays", "base/wholefile ci/measure migrate plan results worker",
 		"it builds tests, and replays their failures"},
 	{"internal/finding", "ci/measure finding/...", "it runs one of the scores"},
 	{"internal/finding/planted", "ci/measure finding/corpus plan results worker", "it builds and measures tests"},
-	{"internal/finding/corpus", "ci/measure plan runner/options results worker", "it builds tests, and finds their failures"},
+	{"internal/finding/corpus", "ci/measure migrate plan runner/options results worker", "it builds tests, and finds their failures"},
 	{"internal/finding/minimize", "ci/measure finding/corpus plan runner/shrink", "it counts what is left of failures"},
 	{"internal/finding/firstfailure", "ci/measure finding/corpus",
 		"it knows a checkout only by its command"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -93,7 +94,7 @@ func (s sample) keep(ctx context.Context, b *build, dir string, r *result) error
 			first.Seed, a.Kept)
 	}
 	r.File = filepath.Join(dir, a.Kept.File)
-	f, err := plan.ReadFile(r.File)
+	f, err := migrate.ReadFailure(r.File)
 	if err != nil {
 		return err
 	}

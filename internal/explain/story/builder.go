@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
-	"github.com/terrella-go/terrella/internal/explain/wording"
 	"github.com/terrella-go/terrella/internal/explain/writers"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -75,7 +74,7 @@ func Of(run *trace.Run, known Known) *Story {
 		s.Missing = run.Code.Missing
 	}
 	s.clients = clientNodes(run)
-	s.Headline = short(headline(reworded(s.Message)), maxHeadline)
+	s.Headline = short(headline(s.Message), maxHeadline)
 	s.Message = short(s.NameClients(s.Message), maxMessage)
 	t := newBuilder(run, failed, known.Passing)
 	t.fillEvents(s, known)
@@ -278,8 +277,8 @@ func (t *builder) lastWriters() (events []Event) {
 
 func (t *builder) failure() Event {
 	f := t.failed
-	message := wording.Of(f.Subject, f.Attr("message").Text)
-	text := short(headline(cmp.Or(message, reworded(f.Subject))), 2*maxWords)
+	message := f.Attr("message").Text
+	text := short(headline(cmp.Or(message, f.Subject)), 2*maxWords)
 	return Event{Kind: Failure, At: f.At, Node: f.Node, Text: text, Place: f.Place, Wrong: true, First: f.Number, Last: f.Number}
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/explain/departure"
-	"github.com/terrella-go/terrella/internal/explain/wording"
 )
 
 // maxWords is how long a part of a story's event may be, in characters.
@@ -188,13 +187,4 @@ func shortRow(text string, columns []string) string {
 // headline returns the first sentence of a message.
 func headline(message string) string {
 	return strings.TrimSuffix(source.FirstLine(message), ":")
-}
-
-// reworded returns a property with its message, in the words of a report.
-func reworded(failure string) string {
-	property, message, ok := strings.Cut(failure, ": ")
-	if !ok {
-		return failure
-	}
-	return property + ": " + wording.Of(property, message)
 }

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -67,5 +68,5 @@ func (b *Bug) Minimize(ctx context.Context, dir string, f Find) (*plan.File, err
 	} else if a.Kept.File == "" {
 		return nil, fmt.Errorf("the failure does not repeat, or can't be saved: %+v", *a.Kept)
 	}
-	return plan.ReadFile(filepath.Join(out, a.Kept.File))
+	return migrate.ReadFailure(filepath.Join(out, a.Kept.File))
 }

@@ -45,7 +45,7 @@ func (t *Thread) spins() {
 		return
 	}
 	message := fmt.Sprintf("a thread of %s ran for %v of real time without a system call "+
-		"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog)
+		"(Config.Watchdog; set Config.Preempt to preempt it instead)", t.name, watch.Watchdog)
 	isShared := func(a *area) bool { return a.shared != nil && a.protection&syscall.PROT_WRITE != 0 }
 	if !stub.CanStep {
 		message += "\nterrella: on " + runtime.GOARCH + ", a world can't interrupt a loop that waits for a " +

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/samebug"
@@ -23,7 +24,7 @@ func Read(name string) (*plan.File, error) {
 	if f, ok := files.Load(name); ok {
 		return f.(*plan.File), nil
 	}
-	f, err := plan.ReadFile(options.FromHome(name))
+	f, err := migrate.ReadFailure(options.FromHome(name))
 	switch {
 	case err != nil:
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -185,7 +186,7 @@ func Usage(err error) {
 
 // readReplay reads the file of -sim.replay: what is wrong with it is said before any test runs.
 func (o *Options) readReplay(name string) error {
-	f, err := plan.ReadFile(name)
+	f, err := migrate.ReadFailure(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("there is no file %s in %s, the package's directory, to which the name is relative", name, workingDirectory())
 	}

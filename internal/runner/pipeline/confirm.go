@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/samebug"
@@ -162,7 +163,7 @@ func reread(file *plan.File) (plan.Case, error) {
 	if len(data) > plan.MaxFile {
 		return plan.Case{}, fmt.Errorf("it has %d bytes; the limit is %d", len(data), plan.MaxFile)
 	}
-	if file, err = plan.Decode(data); err != nil {
+	if file, err = migrate.DecodeFailure(data); err != nil {
 		return plan.Case{}, err
 	}
 	return file.Plan.Case()

@@ -33,7 +33,7 @@ const (
 
 // Failure tells what failed and where, what happened, and all else that is known of the failure itself.
 func Failure(o *pool.Outcome, timeline *story.Story, length Length) string {
-	f, d := o.Failure.Reworded(), o.Detail()
+	f, d := o.Failure, o.Detail()
 	first, rest, _ := strings.Cut(f.Message, "\n")
 	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
 		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")

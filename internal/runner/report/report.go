@@ -143,7 +143,7 @@ func (s Search) schedule() (text string) {
 }
 
 // Title returns one line that names a failure.
-func Title(f *results.Failure) string { return outside.Line(f.Reworded().Title()) }
+func Title(f *results.Failure) string { return outside.Line(f.Title()) }
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {

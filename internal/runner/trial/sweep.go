@@ -20,7 +20,7 @@ import (
 
 // canSweep reports whether a sweep could still tell anything.
 func (t *Trial) canSweep() bool {
-	return t.file.FoundBySweep() && !t.edited && !t.blind() && t.Shown().Failure == nil
+	return t.file.Swept && !t.edited && !t.blind() && t.Shown().Failure == nil
 }
 
 // sweepUntilGone sweeps the failure's own faults, in as many schedules as its rarity calls for.

@@ -107,7 +107,7 @@ func (t *Trial) what() string {
 		return "the file's plan has changed"
 	case t.otherInstallation() != "":
 		return "the installation has changed (" + t.otherInstallation() + ")"
-	case was.Platform == "", f.Schema < plan.Schema, was.Terrella != now.Terrella, was.Random != now.Random:
+	case was.Platform == "", was.Terrella != now.Terrella, was.Random != now.Random:
 		return "Terrella or the program has changed"
 	case was.Go != now.Go:
 		return fmt.Sprintf("Go (%s, now %s) or the program has changed", was.Go, now.Go)

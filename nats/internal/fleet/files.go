@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -86,7 +87,7 @@ func (f *Fleet) Fetch(ctx context.Context, dir string) ([]string, error) {
 			trouble = append(trouble, fmt.Errorf("%q: %w", shared.entry.Name, err))
 			continue
 		}
-		file, err := plan.Decode(data)
+		file, err := migrate.DecodeFailure(data)
 		if err != nil {
 			f.note("%s was shared, and is left where it is: it %v", shared.entry.Name, err)
 			continue

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -191,7 +192,7 @@ func failureFile(t *testing.T, test string) []byte {
 	file := &plan.File{Test: test, Property: "one value"}
 	data, err := file.Encode()
 	if err == nil {
-		_, err = plan.Decode(data)
+		_, err = migrate.DecodeFailure(data)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -233,7 +234,7 @@ func TestShare(t *testing.T) {
 		if ok, _ := path.Match("????????/failure-????????????????.json", name); !ok {
 			t.Errorf("a file is named %s", name)
 		}
-		if file, err := plan.ReadFile(filepath.Join(dir, "in", name)); err != nil || file.Property != "one value" {
+		if file, err := migrate.ReadFailure(filepath.Join(dir, "in", name)); err != nil || file.Property != "one value" {
 			t.Errorf("%+v, %v", file, err)
 		}
 	}

@@ -34,7 +34,7 @@ func Run(t *testing.T, start func(*sim.World) any) {
 	findings := explore.Run(g, func(visit func(explore.System)) {
 		t.Run("world", func(t *testing.T) {
 			config.Test(t, func(w *sim.World) {
-				visit(newSystem(w, start(w)))
+				visit(newSystem(w, start(w).([]any)))
 				w.T().SkipNow() // a world that passes would run again, to check that it is deterministic
 			})
 		})

@@ -37,15 +37,11 @@ type system struct {
 	calls []explore.Call
 }
 
-func newSystem(w *sim.World, started any) *system {
+func newSystem(w *sim.World, started []any) *system {
 	s := &system{inside: control.OfWorld(w).Serial()}
 	s.stores = scenario.NewStores(s.inside, nil)
 	s.mail = control.OfWorld(w).Mail
-	parts, isList := started.([]any)
-	if !isList { // as an earlier release of the command has it
-		parts = []any{started}
-	}
-	for _, part := range parts {
+	for _, part := range started {
 		switch part := part.(type) {
 		case stack:
 			s.stack = part

@@ -117,7 +117,6 @@ const simFlagsEnv = "TERRELLA_FLAGS"
 // test runs go test once in the toolchain's folder.
 func (t *Toolchain) test(a *gotest.Args, home string, packages []string) (*testResult, error) {
 	args := a.PathFlags(home, t.dir)
-	args = append(args, t.symbolFlags(a)...)
 	args = append(args, a.Before...)
 	args = append(args, packages...)
 	args = append(args, a.After...)
@@ -131,17 +130,4 @@ func (t *Toolchain) test(a *gotest.Args, home string, packages []string) (*testR
 	}
 	result.report()
 	return result, nil
-}
-
-// symbolFlags returns the flag that keeps the symbol table, from which package sim takes the names
-// of variables, in binaries that the go command builds only to run them. Linker flags of the user's
-// own are kept.
-func (t *Toolchain) symbolFlags(a *gotest.Args) []string {
-	if _, ok := a.Values["ldflags"]; ok {
-		return nil
-	}
-	if _, ok := t.Flags.value("ldflags"); ok {
-		return nil
-	}
-	return []string{"-ldflags=-s=false"}
 }

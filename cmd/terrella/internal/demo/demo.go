@@ -23,6 +23,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/explain/story"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -139,7 +140,7 @@ func (d *demo) run() error {
 	if err != nil {
 		return err
 	}
-	file, err := plan.ReadFile(failure)
+	file, err := migrate.ReadFailure(failure)
 	if err != nil {
 		return console.Environment(err)
 	}

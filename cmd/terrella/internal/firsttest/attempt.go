@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
@@ -56,7 +57,7 @@ func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 		}
 	}
 	if files, _ := fs.Glob(os.DirFS(tmp), "*/*.json"); files != nil {
-		a.failure, _ = plan.ReadFile(filepath.Join(tmp, files[0])) // else the output tells
+		a.failure, _ = migrate.ReadFailure(filepath.Join(tmp, files[0])) // else the output tells
 	}
 	// The file is gone in a moment, so what the report says about it is of no use.
 	lines := strings.Split(a.output, "\n")

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -78,7 +79,7 @@ func keepTest(to io.Writer, dir string, r *flaky.Result) error {
 	if err != nil {
 		return console.Environment(err)
 	}
-	file, err := plan.ReadFile(r.File)
+	file, err := migrate.ReadFailure(r.File)
 	if err != nil {
 		return console.Environment(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -45,13 +46,13 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 	}
 	defer os.RemoveAll(scratch)
 	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work}
-	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.FoundBySweep()
+	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.Swept
 	keep.Want = results.FailureIn(w.file)
 	k, err := build.Minimize(ctx, p, w.test, keep)
 	if err != nil {
 		return err
 	}
-	small, err := plan.ReadFile(filepath.Join(scratch, k.File))
+	small, err := migrate.ReadFailure(filepath.Join(scratch, k.File))
 	if err != nil {
 		return console.Environment(err)
 	}

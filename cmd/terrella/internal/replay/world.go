@@ -19,6 +19,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -36,7 +37,7 @@ type world struct {
 // openWorld returns the world that FILE|SEED [package] and the flag --test name.
 func openWorld(args []string, test string) (*world, error) {
 	w := &world{name: inAnyPackage(args[0]), test: test}
-	file, err := plan.ReadFile(w.name)
+	file, err := migrate.ReadFailure(w.name)
 	switch {
 	case err == nil:
 		TellUnknown(w.name, file)

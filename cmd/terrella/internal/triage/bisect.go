@@ -24,6 +24,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -108,7 +109,7 @@ type bisection struct {
 }
 
 func newBisection(out io.Writer, name string) (*bisection, error) {
-	file, err := plan.ReadFile(name)
+	file, err := migrate.ReadFailure(name)
 	if err != nil {
 		return nil, console.Usage("%w", err)
 	}

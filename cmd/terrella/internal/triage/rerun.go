@@ -16,7 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/migrate"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/viewer"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -117,7 +117,7 @@ func (r *rerun) restore(e *findings.Entry) (string, error) {
 	if e.Failure == nil {
 		return "", errors.New("the record does not hold it; name the directory that it is in")
 	}
-	f, err := plan.Decode(e.Failure)
+	f, err := migrate.DecodeFailure(e.Failure)
 	if err != nil {
 		return "", err
 	}

@@ -1,8 +1,8 @@
-package wording
+package migrate
 
-// rewordings has the first line of each message as it was released, and as reports show it. A name in braces stands for
-// any text, and {wait} for a duration that is spelled out. The first entry that fits is used.
-var rewordings = []struct{ released, shown string }{
+// rewordings has the first line of each message as releases up to 6243aa2f have stored it, and as it is today.
+// A name in braces stands for any text, and {wait} for a duration that is spelled out. The first entry that fits is used.
+var rewordings = []struct{ stored, today string }{
 	// These are from workload.Jobs.
 	{
 		"{job} was accepted at {at}, and has no result after healing, not even in {wait}; a new job does get one" +

@@ -1,4 +1,4 @@
-package wording
+package migrate
 
 import (
 	"regexp"
@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestOf(t *testing.T) {
+func TestMessage(t *testing.T) {
 	const deadlock = "all goroutines wait, and no timer is pending"
 	for _, c := range []struct{ property, message, want string }{
 		{"deadlock", deadlock + "\nstacks", "all goroutines are blocked, and no timer is pending\nstacks"},
@@ -18,7 +18,7 @@ func TestOf(t *testing.T) {
 			"{a} was acknowledged at 1s, but no server has it after the faults ended (lost writes: 1 of 2)",
 		},
 	} {
-		if got := Of(c.property, c.message); got != c.want {
+		if got, _ := Message(c.property, c.message, nil); got != c.want {
 			t.Errorf("%q: got %q, want %q", c.message, got, c.want)
 		}
 	}
@@ -28,12 +28,12 @@ func TestOf(t *testing.T) {
 func TestEachRewordingApplies(t *testing.T) {
 	placeholder := regexp.MustCompile(`\{\w+\}`)
 	for _, r := range rewordings {
-		if got := Of("property", r.released); got != r.shown {
-			t.Errorf("%q becomes %q, want %q", r.released, got, r.shown)
+		if got := reworded(r.stored); got != r.today {
+			t.Errorf("%q becomes %q, want %q", r.stored, got, r.today)
 		}
-		for _, name := range placeholder.FindAllString(r.released, -1) {
-			if !strings.Contains(r.shown, name) {
-				t.Errorf("%q lacks %s", r.shown, name)
+		for _, name := range placeholder.FindAllString(r.stored, -1) {
+			if !strings.Contains(r.today, name) {
+				t.Errorf("%q lacks %s", r.today, name)
 			}
 		}
 	}
