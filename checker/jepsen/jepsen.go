@@ -35,7 +35,10 @@ type Event struct {
 // The text may have any line ends, and be in UTF-8 or UTF-16. Lines of a log or a table that are no
 // events are left out. A line that looks like an event, but can't be read as one, is an error.
 func Read(r io.Reader) ([]Event, error) {
-	text, err := io.ReadAll(outside.TextReader(r))
+	text, err := io.ReadAll(r)
+	if err == nil {
+		text, err = outside.Text(text)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,10 @@ go 1.25.0
 
 require github.com/terrella-go/terrella v0.0.0
 
-require pgregory.net/rapid v1.3.0 // indirect
+require (
+	golang.org/x/text v0.3.8 // indirect
+	pgregory.net/rapid v1.3.0 // indirect
+)
 
 require (
 	github.com/golang/snappy v0.0.4 // indirect

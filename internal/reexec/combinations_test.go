@@ -188,6 +188,7 @@ func newWorkspace(t *testing.T) *workspace {
 		w.write(t, "app/"+name+".mod", "module "+appPath+"\n\ngo 1.25.0\n\n"+
 			"require (\n\tgithub.com/terrella-go/terrella v0.0.0\n\tother.example v0.0.0\n)\n\n"+
 			"require golang.org/x/exp "+versionOf(t, root, "golang.org/x/exp")+" // indirect\n\n"+
+			"require golang.org/x/text "+versionOf(t, root, "golang.org/x/text")+" // indirect\n\n"+
 			"replace (\n\tgithub.com/terrella-go/terrella => "+root+"\n\tother.example => ../other"+version+"\n)\n")
 	}
 	w.write(t, "lone/go.mod", "module lone.example\n\ngo 1.25.0\n")

@@ -51,7 +51,7 @@ func JSONValues(r io.Reader, each func(line int, value []byte) error) error {
 // spaces returns how much white space stands before the value that a decoder could not read.
 func spaces(decoder *json.Decoder) int64 {
 	rest, _ := io.ReadAll(decoder.Buffered())
-	return int64(len(rest) - len(bytes.TrimLeft(rest, " \t\n")))
+	return int64(len(rest) - len(bytes.TrimLeft(rest, " \t\r\n")))
 }
 
 type cutOff struct {

@@ -299,8 +299,10 @@ var rules = []rule{
 
 // outside lists who may import a package from outside the module and the standard library, and why.
 var outside = map[string][]string{
-	"golang.org/x/exp/rand":             {"internal/base/prng"}, // pinned, in one place
-	"github.com/spf13/cobra":            {"cmd"},                // commands
-	"github.com/anishathalye/porcupine": {"checker"},            // its models
-	"pgregory.net/rapid":                {"sim", "disk"},        // generators
+	"golang.org/x/exp/rand":              {"internal/base/prng"},    // pinned, in one place
+	"golang.org/x/text/encoding/unicode": {"internal/base/outside"}, // UTF-16
+	"golang.org/x/text/transform":        {"internal/base/outside"},
+	"github.com/spf13/cobra":             {"cmd"},         // commands
+	"github.com/anishathalye/porcupine":  {"checker"},     // its models
+	"pgregory.net/rapid":                 {"sim", "disk"}, // generators
 }

@@ -9,6 +9,9 @@ require (
 	github.com/terrella-go/terrella v0.0.0
 )
 
-require github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
+require (
+	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
+	golang.org/x/text v0.3.8 // indirect
+)
 
 replace github.com/terrella-go/terrella => ../../..

@@ -10,6 +10,7 @@ require (
 
 require (
 	golang.org/x/exp v0.0.0-20250620022241-b7579e27df2b // indirect
+	golang.org/x/text v0.25.0 // indirect
 	pgregory.net/rapid v1.3.0 // indirect
 )
 
