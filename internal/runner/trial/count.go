@@ -23,7 +23,7 @@ func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
 		return false
 	}
 	if o.Failure == nil {
-		return o.Skipped == "" && !o.Halted && (o.Serial == nil || o.Serial.LeftOut == "")
+		return ranAllChecks(o)
 	}
 	covers := func(earlier *pool.Outcome) bool {
 		return samebug.CoversSymptom(samebug.Of(earlier.Failure), samebug.Of(o.Failure))
@@ -50,14 +50,32 @@ func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
 	return false
 }
 
+// ranAllChecks reports whether a run without a failure had the chance to fail.
+func ranAllChecks(o *pool.Outcome) bool {
+	switch {
+	case o.Skipped != "":
+		return false
+	case o.Halted: // an accepted failure has ended it early
+		return false
+	case o.Serial != nil && o.Serial.LeftOut != "": // its requests could not overlap
+		return false
+	}
+	return true
+}
+
 // beyondTest reports whether a variation is a world that the test has not promised to pass. It has more
 // faults than the storms allow, or it fails just as a world does whose clients do nothing. A check such
 // as "some write has succeeded" fails for that reason when the few saved operations are moved.
 func (t *Trial) beyondTest(o *pool.Outcome) bool {
-	if variations.Exceeds(o, t.Base) && (o.Case.Given || o.Case.Chosen) {
+	isDrawn := !o.Case.Given && !o.Case.Chosen // by the test itself
+	switch {
+	case variations.Exceeds(o, t.Base) && !isDrawn:
 		return true
-	}
-	if o.Failure == nil || t.file.is(o.Failure) || len(o.Case.Ops) == 0 || reflect.DeepEqual(o.Case.Ops, t.Base.Case.Ops) {
+	case o.Failure == nil:
+		return false
+	case t.file.is(o.Failure): // nothing excuses the saved failure
+		return false
+	case len(o.Case.Ops) == 0, reflect.DeepEqual(o.Case.Ops, t.Base.Case.Ops): // no operation was moved
 		return false
 	}
 	if t.idle == nil {
@@ -83,8 +101,9 @@ func (t *Trial) Failing() []*pool.Outcome {
 // OtherBug returns a failing variation that the test has promised to pass, or nil. It is asked when the
 // saved failure has not occurred. A test that names its faults promises nothing about other times.
 func (t *Trial) OtherBug() *pool.Outcome {
+	allowsOtherTimes := !t.Base.Fit.Scripted && !t.Base.Fit.Exceeded
 	for _, o := range t.failing {
-		if !o.Case.Given || !t.Base.Fit.Scripted && !t.Base.Fit.Exceeded {
+		if !o.Case.Given || allowsOtherTimes {
 			return o
 		}
 	}

@@ -75,7 +75,12 @@ func VerifyOtherCall(w Worlds, f *options.File, own Own) (*Trial, *worker.Verifi
 // evidence that the failure is gone, since most of them passed before, too.
 func (t *Trial) runOwn(own Own, name string) {
 	answered := func() bool { return t.costly() && t.failed() }
-	if t.same != nil || t.file.is(t.Base.Failure) || own.Worlds == nil || answered() {
+	switch {
+	case t.same != nil, t.file.is(t.Base.Failure): // the saved failure is still there
+		return
+	case own.Worlds == nil:
+		return
+	case answered():
 		return
 	}
 	begin := func(label string) *tally {
@@ -87,7 +92,10 @@ func (t *Trial) runOwn(own Own, name string) {
 		t.count(n, o)
 		of := max(own.Planned(), n.Runs)
 		t.tell(worker.Progress{Stage: "running " + name, Runs: n.Runs, Of: of, Done: float64(n.Runs) / float64(of)})
-		if answered() || o.Failure != nil && o.Failure.Machine { // that spoils the worlds after it
+		if answered() {
+			return
+		}
+		if o.Failure != nil && o.Failure.Machine { // that spoils the worlds after it
 			return
 		}
 	}
@@ -244,20 +252,20 @@ const fewRuns = 100
 
 // worth compares runs that all pass with those of the time when the failure was found.
 func (t *Trial) worth(v *worker.Verified) string {
-	switch f := t.file; {
+	switch why := t.whyInconclusive(); {
 	case v.Conclusive:
 		return t.evidence() + "\nSo this is not chance: the fix holds." + t.assumption()
-	case f.otherBuild() != "":
-		return "That says little: " + f.otherBuild() + "."
-	case t.Base.Skipped != "":
+	case why == differentBuild:
+		return "That says little: " + t.file.otherBuild() + "."
+	case why == worldSkipped:
 		return "That says little, because the world was skipped: " + t.Base.Skipped
-	case len(t.Base.Redrawn) > 0:
+	case why == valuesRedrawn:
 		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.Base.Redrawn, "\n    ")
-	case t.longer != nil:
+	case why == longerTimeout:
 		return t.doubtOfTimers()
-	case t.sleeps != nil:
+	case why == newSleeps:
 		return t.doubtOfSleeps()
-	case t.hidden != nil:
+	case why == hiddenBySleep:
 		return t.hidden.doubt()
 	case !t.measurable():
 		return t.evidence()

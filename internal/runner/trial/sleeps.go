@@ -82,7 +82,12 @@ func withoutHolds(c plan.Case) *variations.Varier {
 
 // checkSleeps looks for sleeps that may hide a race, if no run has shown it. The budget is for its long holds.
 func (t *Trial) checkSleeps(budget time.Duration) {
-	if t.edited || t.Shown().Failure != nil || t.file.Sleeps == nil && !t.lacksSleeps() {
+	switch {
+	case t.edited: // the file's sleeps belong to another plan
+		return
+	case t.Shown().Failure != nil: // nothing is hidden
+		return
+	case t.file.Sleeps == nil && !t.lacksSleeps():
 		return
 	}
 	all, _ := listSleeps(t.run, t.file.File, t.Base.Case)

@@ -178,13 +178,7 @@ func (t *Trial) all() []*tally {
 
 // Search looks for the failure in variations, if the plan has passed.
 func (t *Trial) Search() *Trial {
-	f := t.file
-	recorded := f.Found.Schedule != 0 // else the file was written by hand
-	if t.Base.Failure != nil || t.Base.Divergence != "" || !recorded || f.Property == pool.DataRace && !options.Versions().Race {
-		t.tallies = nil
-		return t
-	}
-	if t.Accepted() != "" { // no variation can show it
+	if !t.needsSearch() {
 		t.tallies = nil
 		return t
 	}
@@ -195,6 +189,21 @@ func (t *Trial) Search() *Trial {
 	t.findLongerTimers()
 	t.checkSleeps(wideWork)
 	return t
+}
+
+// needsSearch reports whether variations could tell more than the run of the file's own plan has.
+func (t *Trial) needsSearch() bool {
+	switch {
+	case t.Base.Failure != nil, t.Base.Divergence != "": // the test fails already
+		return false
+	case t.file.Found.Schedule == 0: // the file was written by hand, and records no failure
+		return false
+	case t.file.Property == pool.DataRace && !options.Versions().Race: // only the race detector sees that failure
+		return false
+	case t.Accepted() != "": // no world fails by a failure that the test accepts
+		return false
+	}
+	return true
 }
 
 // isOutOfTime is asked by a search that would otherwise go on. Once it has said yes, the trial has no verdict.

@@ -72,13 +72,27 @@ func (t *Trial) tooRare() bool {
 // budget allows: those are seldom enough, so no failure of a stack could stay as a regression test. The same holds
 // for a sweep.
 func (t *Trial) Unfinished() bool {
-	return t.late || t.needsRuns() && !t.runsStack() && t.swept == nil
+	switch {
+	case t.late:
+		return true
+	case t.runsStack(), t.swept != nil:
+		return false
+	}
+	return t.needsRuns()
 }
 
 // needsRuns reports whether more runs could show that the failure is gone. Files without a rarity are older than this
 // rule.
 func (t *Trial) needsRuns() bool {
-	return len(t.file.Rarity) > 0 && t.measurable() && !t.gone() && !t.blind()
+	switch {
+	case len(t.file.Rarity) == 0:
+		return false
+	case !t.measurable(): // no variation has ever failed
+		return false
+	case t.blind(): // further runs could not show the failure either
+		return false
+	}
+	return !t.gone()
 }
 
 // runsStack reports whether the file's world has services or real programs, or costs as much as such a world.
@@ -87,10 +101,7 @@ func (t *Trial) runsStack() bool {
 }
 
 // blind reports whether the file's world could not have shown the failure.
-func (t *Trial) blind() bool {
-	return t.file.otherBuild() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != "" ||
-		t.longer != nil || t.sleeps != nil || t.hidden != nil || t.Base.Halted && t.chance() > doubt
-}
+func (t *Trial) blind() bool { return t.whyInconclusive() != noReason }
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
 // programs have the same schedule that differ in much.
