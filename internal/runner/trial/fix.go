@@ -267,6 +267,10 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return t.doubtOfSleeps()
 	case why == hiddenBySleep:
 		return t.hidden.doubt()
+	case why == worldHalted:
+		return "That says little, because the world ends at another failure, which the test accepts."
+	case t.late:
+		return "The search was cut short, by the test's -timeout or by an interrupt."
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

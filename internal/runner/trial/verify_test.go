@@ -226,6 +226,10 @@ var verifyRows = []verifyRow{{
 	worlds: []rule{redrawsValue},
 	want:   unconfirmed,
 }, {
+	name: "no fix is confirmed if an accepted failure ends each world", asked: 100,
+	worlds: []rule{isHalted},
+	want:   unconfirmed,
+}, {
 	name: "no fix is confirmed if the timeout ends the search", timeFor: 200,
 	want: unconfirmed,
 }, {
