@@ -66,7 +66,7 @@ func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 	}
 	files := make(map[string][]byte)
 	for _, p := range packages {
-		if p.Standard {
+		if p.Standard || t.vendors(p.ImportPath) {
 			continue
 		}
 		if p.ImportPath == existingPackage {
@@ -91,6 +91,12 @@ func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 		}
 	}
 	return files, nil
+}
+
+// vendors reports whether Go's standard library has its own copy of a package, which has to stay as it is.
+func (t *Toolchain) vendors(importPath string) bool {
+	_, err := os.Stat(filepath.Join(t.From.Root, "src", "vendor", filepath.FromSlash(importPath)))
+	return err == nil
 }
 
 // flagName finds the flags that package rapid registers. The tests may use a rapid of their own,
