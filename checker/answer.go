@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // Of an empty output alone, nobody can tell whether a read found 0 or a write succeeded. The model

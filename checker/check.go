@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // A T is a test: a *testing.T, a *testing.B or a *sim.World.

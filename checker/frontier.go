@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // An operation of unknown outcome stays open for ever. The general search tells apart each set of

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 func TestHistoryConcurrent(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/checker/txn"
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // A Level is a level of consistency, or of isolation.

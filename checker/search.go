@@ -3,7 +3,7 @@ package checker
 import (
 	"reflect"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // The general search linearizes operations one at a time, and steps back when no operation can come

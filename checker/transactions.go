@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/checker/txn"
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // A Txn is a transaction of a history for [CheckTransactions]. As an input it holds what the

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // manyOperations is the length from which several goroutines judge a history.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // The number of cores decides how many parts are judged at the same time, and nothing else.

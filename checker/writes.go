@@ -3,7 +3,7 @@ package checker
 import (
 	"cmp"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // countWrites finds out whether a legal history ever leaves the initial state of its model. If all writes

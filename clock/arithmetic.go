@@ -6,7 +6,7 @@ import (
 	"sort"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A timeline says what a clock shows at each true time.

@@ -3,7 +3,7 @@ package disk
 import (
 	"os"
 
-	"github.com/terrella-go/terrella/internal/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
 // callsOnNames are the operations on names that faults are aimed at.

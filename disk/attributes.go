@@ -5,7 +5,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // Real programs can give files extended attributes, and make the nodes of devices. A crash treats an attribute as it

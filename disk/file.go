@@ -6,10 +6,10 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/hooks/site"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 type file struct {

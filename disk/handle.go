@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // System calls can do more to an open file than a [File] offers. The methods here are for simulated

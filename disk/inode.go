@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/users"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 const rootNumber = 1

@@ -1,6 +1,6 @@
 package disk
 
-import "github.com/terrella-go/terrella/internal/hooks"
+import "github.com/terrella-go/terrella/internal/world/hooks"
 
 // These types have the methods that the simulator needs, and that are no part of the public API. Package hooks documents
 // them.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/users"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A change is a change of metadata that is not durable yet: of entries of directories, of the size

@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 func init() { promises = append(promises, journalPromises...) }

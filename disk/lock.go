@@ -3,7 +3,7 @@ package disk
 import (
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // A fileLock is who holds the lock of an inode: one file alone, or several together.

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // This file makes a view of a shared disk. The root directory of that disk has a directory for each volume.

@@ -6,8 +6,8 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/users"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // Files have owners only on a disk that has begun with a container's root file system. On any other disk, whoever

@@ -6,7 +6,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/users"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // maxLinks is how many symbolic links Linux follows for one name.

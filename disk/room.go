@@ -5,7 +5,7 @@ import (
 	"sort"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // An extent is a range of blocks of a file: from one, up to but not including another.

@@ -7,8 +7,8 @@ import (
 	"path"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A disk can begin with the root file system of a container. That may have gigabytes, so the contents of its files

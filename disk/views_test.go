@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // viewOf returns a view of a shared disk that begins with some files, given as names and contents.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // states returns what a file may hold after a crash; "-" if it may be missing.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // An acceptor is what listeners have in common: the queue of connections that wait to be accepted.

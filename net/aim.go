@@ -1,6 +1,6 @@
 package simnet
 
-import "github.com/terrella-go/terrella/internal/hooks/site"
+import "github.com/terrella-go/terrella/internal/world/hooks/site"
 
 // site returns the connection as faults are aimed at it.
 func (c *tcpConn) site() site.Socket {

@@ -4,7 +4,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 type datagramSocket struct {

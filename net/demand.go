@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A demand is the evidence on a host that has not yet opened all of its ports. It tells a program that is stuck in

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // DNS is how the name service behaves. The zero value answers correctly and at once. Addresses,

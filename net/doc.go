@@ -81,7 +81,7 @@ package simnet
 // way and all socket timers on one agenda. The files tcp*.go, udp*.go and unix*.go implement the
 // protocols, which have two front ends. Host returns connections that block, like those of the
 // standard library. The sockets in socket*.go never block, and serve the system calls of
-// internal/machine.
+// internal/world/machine.
 //
 // One lock guards the whole network, and a packet without latency is delivered just before that lock
 // is released. The two goroutines that run the agenda belong to no node, so they survive crashes.

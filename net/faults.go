@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A linkFault is one call of Cut, Clog, Slow or Change, and has one field set. All its links share it: a fault may

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A host notes what has come of its connections, so that a test fails if its clients have never been served.

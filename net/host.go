@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A Host is a machine on a network. Its methods have the signatures of package net, [net.Dialer]

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // fates returns what became of the packets sent by a, by their names: when each arrived, or why it

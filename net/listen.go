@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 func isTCP(network string) bool {

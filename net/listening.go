@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // listening is what a host remembers of the ports at which its programs have waited for others.

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // The addresses that reach all hosts.

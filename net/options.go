@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // options are the settings of a socket. It shares them with its connection or its listener. A

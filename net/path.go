@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // The random decisions about one packet. Each has a key of its own, so duplicating packets, say,

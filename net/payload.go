@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"strconv"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 func (in hostInside) Flow(local, remote netip.AddrPort) string {

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A reach is the local addresses that a socket takes.

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // The sockets in the files socket*.go are what a simulated machine's kernel has for the sockets of

@@ -6,8 +6,8 @@ import (
 	"net/netip"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A tcpSocket becomes a listener or a connection.

@@ -5,7 +5,7 @@ import (
 	"net"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A unixSocket becomes a listener or a connection between processes of one machine, or is an end of

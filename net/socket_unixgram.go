@@ -3,7 +3,7 @@ package simnet
 import (
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // A unixgramSocket sends datagrams between processes of one machine.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 var stormSeeds = flag.Int("storm.seeds", 30, "seeds of the accounting test")

@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // A stream is what the ends of all connections have in common: addresses, deadlines and waiting

@@ -8,8 +8,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // unreachableAfter is how long a machine looks for the owner of an address of its network: three

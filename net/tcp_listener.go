@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A tcpListener accepts connections on a port.

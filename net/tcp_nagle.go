@@ -1,6 +1,6 @@
 package simnet
 
-import "github.com/terrella-go/terrella/internal/hooks"
+import "github.com/terrella-go/terrella/internal/world/hooks"
 
 // smallSegments is what a connection needs to hold back data that does not fill a segment.
 type smallSegments struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // unixBuffer is how many bytes may wait in one direction of a Unix socket: Linux's

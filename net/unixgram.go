@@ -6,7 +6,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // unixgramQueue is how many datagrams a socket holds. Linux's net.unix.max_dgram_qlen, 10, counts

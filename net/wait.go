@@ -3,8 +3,8 @@ package simnet
 import (
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A waitpoint is where goroutines wait for a socket: readers, writers, accepters. A signal wakes

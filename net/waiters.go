@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 func (in networkInside) Waiters() map[uintptr]trace.Socket { return in.n.waiters() }

@@ -3,7 +3,7 @@ package simnet
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // cutOff reports whether a packet from a to b would be lost to a cut.

@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // A task is a timer of a socket, or the arrival of a packet. It is embedded in what it belongs to, so

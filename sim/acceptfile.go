@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/runner/accept"
-	"github.com/terrella-go/terrella/internal/samebug"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search/runner/accept"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // AcceptFile sets aside the bug of one failure file, so that it does not hide the next one. It covers

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 

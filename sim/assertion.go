@@ -9,10 +9,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // The messages of failures that were reported without one.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/findings"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
 // failedAssertion returns the report and the failure file of a seed of TestAssertions.

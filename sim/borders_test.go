@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/report"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/report"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // serveRows starts a server that numbers rows when they are inserted, and tells of each commit. Like a database, it

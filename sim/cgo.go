@@ -3,10 +3,10 @@ package sim
 import (
 	"reflect"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 func init() {

@@ -6,12 +6,12 @@ import (
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/node"
 	simnet "github.com/terrella-go/terrella/net"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // A cluster lets faults happen to the nodes of a world.

@@ -15,12 +15,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/story"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/report"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
 )
 

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A Strategy decides which goroutine runs next.

@@ -14,16 +14,16 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/machine/goproc"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/machine"
+	"github.com/terrella-go/terrella/internal/world/machine/goproc"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // Exec implements [runner.Program]: it halts a world, and runs a user's command on one of its nodes.

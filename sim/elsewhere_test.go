@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 var elsewhereBinary = sync.OnceValues(func() (string, error) {

@@ -19,13 +19,13 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/prop"
 	"github.com/terrella-go/terrella/sim/services"
 )

@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/machine/goproc"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/machine"
+	"github.com/terrella-go/terrella/internal/world/machine/goproc"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets, files, clocks,

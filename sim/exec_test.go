@@ -17,11 +17,11 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/machine/hostfs"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/machine/hostfs"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 	"github.com/terrella-go/terrella/sim"
 )
 

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/runner"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // defaultSchedules is how many schedules Exhaustive runs at most.

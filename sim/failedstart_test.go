@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // lookInVain misses things of each kind, among others that a report has to leave out.

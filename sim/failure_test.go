@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // findWords has TestWords fail and returns the folder of failure files, the file, and what was printed.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // A Fault is what [World.Inject] takes: a [Storm], a [Plan], or a [Role] to aim faults at.

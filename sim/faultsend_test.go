@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
 )
 

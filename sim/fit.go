@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 	"pgregory.net/rapid"
 )
 

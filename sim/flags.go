@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
 )
 
 // flags are the -sim flags of a test binary.

@@ -6,10 +6,10 @@ import (
 	"math"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/machine"
 )
 
 // A halt stops all goroutines of a world at a chosen moment, and has a function run in their place.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // Heal ends all faults: those of storms and plans, what the test did to the network, and pauses.

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/machine"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // realPrograms is what a world knows of the Linux programs that run in it.

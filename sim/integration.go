@@ -10,10 +10,10 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // An integration is what a world has for an existing test.

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pipeline"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/search/runner/pipeline"
+	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 

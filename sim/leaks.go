@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/patched"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
+	"github.com/terrella-go/terrella/internal/world/place"
 )
 
 // closeIdle closes the connections that http.DefaultClient keeps for later requests.

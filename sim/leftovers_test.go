@@ -18,10 +18,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/leftovers"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/leftovers"
 	"github.com/terrella-go/terrella/sim/prop"
 )
 

@@ -2,14 +2,14 @@ package sim
 
 import (
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/hooks/site"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/machine"
+	"github.com/terrella-go/terrella/internal/world/node"
 	simnet "github.com/terrella-go/terrella/net"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // A nodeWorld is a world as its nodes and containers see it. Their packages document its methods.

@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/sim/internal/node"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/node"
+	"github.com/terrella-go/terrella/internal/world/place"
 )
 
 // slowEvery is how often a world of a verbose test says how far it has come.

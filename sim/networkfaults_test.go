@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )

@@ -7,11 +7,11 @@ import (
 
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/machine/goproc"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/machine/goproc"
+	"github.com/terrella-go/terrella/internal/world/node"
 	simnet "github.com/terrella-go/terrella/net"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // A Node is a simulated machine: process, network interface, disk and clock.

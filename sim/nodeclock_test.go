@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/clock"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/sim"
 )
 

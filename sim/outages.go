@@ -3,8 +3,8 @@ package sim
 import (
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // outages are the times in which a platform fails a server over. One may take minutes, which is longer

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 func TestEventuallyEndsAlthoughOutagesGoOn(t *testing.T) {

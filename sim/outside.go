@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/worker"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // This file has what a world knows of the services that somebody else runs. Package services has their fakes.

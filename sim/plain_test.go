@@ -13,9 +13,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // binaries is a folder for what the tests build. The first build makes it, so a worker that is killed leaves none.

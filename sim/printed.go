@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // The text of a struct lacks the names of its fields, by which its secrets are known. So a world keeps the values that

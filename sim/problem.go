@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // Lost returns an error which says that some values are missing, such as the ids of orders that have never shipped.

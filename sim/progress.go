@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 )
 
 // progress is what the summary of a passing test says of a world.

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/patched"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // Decode makes packets readable in recorded runs: decode returns the text for a payload, or false

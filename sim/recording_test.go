@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // recorded runs a world twice, once with all events kept, and returns what the latter left. Recording

@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/sim/internal/node"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/node"
+	"github.com/terrella-go/terrella/internal/world/place"
 )
 
 // Servers recover from the panics of their handlers, so that the process goes on. The bug is there all the same.

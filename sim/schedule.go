@@ -2,8 +2,8 @@ package sim
 
 import (
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 func scheduleSeed(c plan.Case) uint64 {

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // Secrets are masked after a world has ended, in what is told about it. So no hash depends on the masks.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // clientsDid returns what the clients of a world have got done. The world is over.

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // fake adds a node that carries out a kind of fault. It looks at its list of faults once a second.

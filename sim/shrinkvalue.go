@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"pgregory.net/rapid"
 )
 

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/samebug"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // The messages of one bug differ from world to world. Only the world knows which parts of a message

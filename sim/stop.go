@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // Show implements [runner.Program]: it runs a world up to a step, in which nothing has happened yet.

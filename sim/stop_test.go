@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // ticking is a world of two nodes, one of which crashes, and a failure at the end.

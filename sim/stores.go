@@ -5,12 +5,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/sim/internal/container"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/node"
-	"github.com/terrella-go/terrella/sim/internal/sqlite"
+	"github.com/terrella-go/terrella/internal/serial/sqlite"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // stores are the places in which the nodes of a world keep data, for workload.Serial.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )

@@ -11,12 +11,12 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/hooks/site"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/suite"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // This file has what the search for races in existing tests needs of one world. Package overlap takes the world through

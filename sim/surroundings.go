@@ -5,8 +5,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // testsBegin is the time at which worlds of existing tests begin, unless the test says otherwise.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // The worlds of a sweep are surveyed, and the replays of their failures are not.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/prop"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
 )
 
 // T returns the test as this world sees it: a testing.T for helpers and assertion libraries. Its
@@ -30,7 +30,7 @@ func (w *World) T() *testing.T {
 }
 
 // testHooks is what the T of a world reports to. It is declared again in package testing; see
-// internal/toolchain/inserts/testing.
+// internal/build/toolchain/inserts/testing.
 type testHooks struct {
 	world    any
 	write    func(text []byte)

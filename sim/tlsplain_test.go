@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/decode/traffic"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/report/decode/traffic"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // Requests are read through TLS, in both versions of TLS and of HTTP. That changes no hash.

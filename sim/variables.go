@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // sharing says which package-level variables the processes of a test's worlds share.

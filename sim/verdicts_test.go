@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // bystander is a test that is no world.

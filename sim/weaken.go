@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/clock"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // A weakening is a promise that the worlds of this process do not keep: what -sim.mutate asks for.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // planted returns the program of planted failures, with more variables in its environment.

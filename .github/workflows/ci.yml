@@ -72,7 +72,7 @@ jobs:
           go-version: "1.26"
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server
-      - run: go test -timeout=60m ./internal/machine/native/... ./internal/ci/conform/programs ./sim/services/...
+      - run: go test -timeout=60m ./internal/world/machine/native/... ./internal/ci/conform/programs ./sim/services/...
       - run: go test -short -timeout=30m ./sim
       - run: go test -C examples/stack -timeout=30m ./e2e -sim.runs=2
 
@@ -92,7 +92,7 @@ jobs:
           go-version: "1.26"
           cache: false
       - name: Worlds without a container
-        run: go test -short -timeout=30m ./internal/kernel/... ./checker/...
+        run: go test -short -timeout=30m ./internal/world/kernel/... ./checker/...
       - name: A stack in a container
         if: matrix.runner == 'macos-15-intel' # the runners with Apple's processors can't start a virtual machine
         run: |

@@ -44,7 +44,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/triage"
 	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/launcher"
+	"github.com/terrella-go/terrella/internal/build/launcher"
 	_ "github.com/terrella-go/terrella/sim/compose" // for the plans of init; see package stackplan
 )
 

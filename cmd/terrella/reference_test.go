@@ -17,8 +17,8 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 var update = flag.Bool("update", false, "write the tables of docs/reference.md anew")

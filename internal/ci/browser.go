@@ -7,7 +7,7 @@ import (
 )
 
 // browserModule holds the tests that look at pages in a browser.
-const browserModule = "internal/viewer/browsertest"
+const browserModule = "internal/report/viewer/browsertest"
 
 // needBrowser sees to it that there is a Chromium. On a machine without one it takes Debian's
 // smallest package of it.

@@ -14,7 +14,7 @@ import (
 var readers = []struct{ module, folder string }{
 	{".", "internal"}, {".", "checker"}, {"nats", "internal/fleet"},
 	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
-	{"internal/decode/wire", "."}, {"internal/images/pull", "."}, {".", "cmd/terrella/internal/recording"},
+	{"internal/report/decode/wire", "."}, {"internal/build/images/pull", "."},
 }
 
 // fuzzInputs is how many inputs each fuzz test tries beyond its corpus: some seconds' worth.

@@ -20,8 +20,8 @@ const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.
 var heavy = []string{
-	"examples/checkout", "examples/stack", "internal/decode/wire", "sim/compose/reader", "sim/services/servers",
-	"internal/images/pull", "internal/ci/lint", "internal/ci/release", browserModule, "mcp", "nats",
+	"examples/checkout", "examples/stack", "internal/report/decode/wire", "sim/compose/reader", "sim/services/servers",
+	"internal/build/images/pull", "internal/ci/lint", "internal/ci/release", browserModule, "mcp", "nats",
 }
 
 func isLarge(file string) bool {

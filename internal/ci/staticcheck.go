@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // staticcheckPackage is installed with its version, so that no module has to require it.

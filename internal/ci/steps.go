@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 type step struct {
@@ -37,9 +37,9 @@ var dirTiers = map[string]*tier{
 
 	"examples/stack": databases,
 
-	"sim/compose/reader": examples, "internal/images/pull": examples,
+	"sim/compose/reader": examples, "internal/build/images/pull": examples,
 
-	"sim/services/servers": long, "internal/decode/wire": long,
+	"sim/services/servers": long, "internal/report/decode/wire": long,
 	"internal/ci/conform/programs": long, "internal/bugs/schedules": long, "internal/finding": long,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
@@ -103,7 +103,7 @@ func steps(emulator string) ([]step, error) {
 		step{name: "doctor", run: onReleases(doctor)},
 		step{name: "determinism, demo and stack on all releases", run: onReleases(testReleases)},
 		step{name: "kernel under the race detector", run: func(w io.Writer) error {
-			return patchedGo(w, ".", "test", noVet, "-race", "./internal/kernel")
+			return patchedGo(w, ".", "test", noVet, "-race", "./internal/world/kernel")
 		}},
 		step{name: "simulator under the race detector", run: simulatorUnderRace},
 		step{name: "worlds of programs that are linked otherwise", run: linkedOtherwise},
@@ -212,7 +212,7 @@ func runGo(w io.Writer, dir string, env []string, name string, args []string) er
 }
 
 // callsGo matches the directories whose tests run the go command as users do.
-var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(toolchain|reexec|viewer/browsertest|ci/(floors|lint|release)))(/|$)|^internal/ci$`)
+var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(build/(toolchain|reexec)|report/viewer/browsertest|ci/(floors|lint|release)))(/|$)|^internal/ci$`)
 
 // integrates matches the directories of the main module that belong to the tier of that name. They have no steps of
 // their own, because one go command keeps the cores busier than several.
@@ -267,7 +267,7 @@ func testDir(w io.Writer, dir string) error {
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
 		args = append(testFlags(), "./e2e", "-sim.runs=2")
-	case dir == "sim/compose/reader" || dir == "internal/decode/wire" || dir == "internal/images/pull":
+	case dir == "sim/compose/reader" || dir == "internal/report/decode/wire" || dir == "internal/build/images/pull":
 		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)

@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
 )
 
 // systems are those for which the library is built with the patched runtime, beside this one.
@@ -53,7 +53,7 @@ func testReleases(w io.Writer, releases []string, err error) error {
 	for _, r := range releases {
 		commands := [][]string{
 			{"test", noVet, "-run=TestSameWorldsEachWay", "./cmd/terrella/internal/clitest"},
-			{"run", "./cmd/terrella", "test", noVet, "-short", "-timeout=30m", "./internal/kernel/...", "./sim"},
+			{"run", "./cmd/terrella", "test", noVet, "-short", "-timeout=30m", "./internal/world/kernel/...", "./sim"},
 		}
 		if databases.on && version.Compare(r, project.GoVersion("examples/stack")) >= 0 {
 			commands = append(commands,
@@ -83,7 +83,7 @@ func runOn(w io.Writer, release string, commands [][]string) error {
 // from here. It links the self-check, which holds all of the runtime's inserts, and the command.
 // Where the code that differs is the processor's alone, the self-check is enough.
 func buildFor(w io.Writer, system string) error {
-	link := []string{"-o", os.DevNull, "./internal/kernel/selfcheck/run"}
+	link := []string{"-o", os.DevNull, "./internal/world/kernel/selfcheck/run"}
 	if system != "darwin/amd64" {
 		if err := build(w, system, ".", "list", "-export", `-f={{""}}`, "std", "./..."); err != nil {
 			return err
@@ -127,7 +127,7 @@ func simulatorUnderRace(w io.Writer) error {
 		return err
 	}
 	return errors.Join(
-		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/runner/races"),
+		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/search/runner/races"),
 		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "-short", "-run=Storms|Promoted", "./sim/services"))
 }
 
@@ -155,7 +155,7 @@ func compareArm64(w io.Writer, emulator string) error {
 	var sums []string
 	for _, arch := range []string{"amd64", "arm64"} {
 		check, test := filepath.Join(dir, "selfcheck-"+arch), filepath.Join(dir, "raft-"+arch+".test")
-		if err := build(w, "linux/"+arch, ".", "build", "-o", check, "./internal/kernel/selfcheck/run"); err != nil {
+		if err := build(w, "linux/"+arch, ".", "build", "-o", check, "./internal/world/kernel/selfcheck/run"); err != nil {
 			return err
 		}
 		if err := build(w, "linux/"+arch, raft, "test", "-c", "-vet=off", "-o", test, "."); err != nil {

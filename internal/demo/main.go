@@ -13,7 +13,7 @@ import (
 	"os/exec"
 	"runtime"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 const (

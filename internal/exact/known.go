@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // knownFile lists, for each test, what its first worlds came to when the list was written. knownFailures

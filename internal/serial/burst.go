@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 // burstClients is more than the pools of most programs have connections, and than PostgreSQL allows by default.

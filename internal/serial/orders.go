@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
 // An order is a serial order of some of a history's calls.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 // The requests of a workload may come from an existing test. All of its runs then begin with that test, which stands

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 // pairOf returns the specification and the steps for some requests of an existing test, which stops before the first.

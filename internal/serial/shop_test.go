@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
 // A Workload is what a test has listed.

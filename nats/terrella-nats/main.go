@@ -23,8 +23,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/campaign/remote"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/campaign/remote"
 	"github.com/terrella-go/terrella/nats/internal/fleet"
 )
 

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/campaign/remote"
-	"github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign/remote"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // buildWorlds builds the tests that package campaign has in its testdata.
 func buildWorlds(t *testing.T) *campaign.Package {
 	t.Helper()
-	const dir = "../../internal/campaign"
+	const dir = "../../internal/search/campaign"
 	tc, err := toolchain.In(dir)
 	if err != nil {
 		t.Fatal(err)

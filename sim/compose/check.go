@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/stackplan"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // A choice says what becomes of the services of a compose file.

@@ -5,9 +5,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // This file has the faults of an integration test. None lasts 100 ms, and together they slow it down only a little, so

@@ -19,7 +19,7 @@ package compose
 
 // How the package is built
 //
-// The program in the directory reader turns a compose file into plain data (sim/internal/stack). It
+// The program in the directory reader turns a compose file into plain data (internal/stack). It
 // interprets Dockerfiles, shell scripts and Makefiles over a tree of files in memory, and recognises
 // the repository's own images (reader/own.go). Because it is a separate program, no process of a
 // world initializes its libraries.
@@ -29,5 +29,5 @@ package compose
 // script apart into steps, which tell a job from a server, and replace the shell where none can run.
 //
 // This package makes a control.Container of each service, and looks up the server for an image
-// through sim/internal/image. For the containers that a test starts through Docker's API,
+// through internal/stack/image. For the containers that a test starts through Docker's API,
 // containers.go chooses between a server and the real image by the same rules.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // This file finds the hosts in the settings of a service that no other one answers to.

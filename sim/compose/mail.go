@@ -9,11 +9,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/stack/mail"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/mail"
-	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
 // A Mail is a message that a program has sent by SMTP.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/stackplan"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // omissions returns what a plan leaves out or replaces, as far as that concerns the services that run.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
 )
 
 func TestStepsThatAServerLacks(t *testing.T) {

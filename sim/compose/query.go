@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // Query runs SQL in the database of a service, which has to be PostgreSQL, MySQL or MariaDB. It returns a string for

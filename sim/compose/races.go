@@ -4,10 +4,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/serial/overlap"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/overlap"
 )
 
 func init() {

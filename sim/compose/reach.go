@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 // Addr returns the host and port at which the test and its clients reach a service, such as "db:5432". Of several TCP

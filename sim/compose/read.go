@@ -16,10 +16,10 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
 	modules "github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // reader returns the binary of the program that reads compose files.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // asItIs returns the service that runs the image of s as it is. It returns s if something else stands in for the image.

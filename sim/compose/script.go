@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // toolDir is where a node has what stands in for the tools of its image.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // A service is one of a compose file, with what it becomes in a world.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // A sideKind is a family of images that the team's programs can do without, or only write to.

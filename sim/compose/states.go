@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // The service that fails first is often not the one that is to blame. So a stack that does not come up tells of all.

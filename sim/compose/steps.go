@@ -13,10 +13,10 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // translate returns what runs the commands of a service, and the names of those that nothing can run. Tag is that of

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/sim"
 )
 

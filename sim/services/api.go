@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/services/internal/authority"
 	"github.com/terrella-go/terrella/sim/services/internal/provider"
 	"github.com/terrella-go/terrella/sim/services/internal/server"

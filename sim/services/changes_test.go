@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/action"
-	"github.com/terrella-go/terrella/internal/explain/follow"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/report/explain/action"
+	"github.com/terrella-go/terrella/internal/report/explain/follow"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
 // A variant is an image with settings, and the parts that the answer to a test's script must have.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/images/imagetest"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/images/imagetest"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
 	"github.com/terrella-go/terrella/sim/services"

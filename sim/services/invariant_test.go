@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )

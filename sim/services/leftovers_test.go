@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/leftovers"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/leftovers"
 	"github.com/terrella-go/terrella/sim/services"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
 // serves returns a check that a page has a text.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/internal/world/place"
 	"github.com/terrella-go/terrella/sim/services/internal/database"
 	"github.com/terrella-go/terrella/sim/services/internal/kafka"
 	"github.com/terrella-go/terrella/sim/services/internal/s3"

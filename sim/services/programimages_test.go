@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
 	"github.com/terrella-go/terrella/sim/services/internal/etcd"
 	"github.com/terrella-go/terrella/sim/services/internal/nats"
 	"github.com/terrella-go/terrella/sim/services/internal/s3"

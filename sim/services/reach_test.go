@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/images"
+	"github.com/terrella-go/terrella/internal/build/images"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
 )

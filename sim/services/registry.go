@@ -1,9 +1,9 @@
 package services
 
 import (
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/database"
 	"github.com/terrella-go/terrella/sim/services/internal/etcd"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"

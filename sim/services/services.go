@@ -3,8 +3,8 @@ package services
 import (
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/services/internal/database"
 	"github.com/terrella-go/terrella/sim/services/internal/etcd"
 	"github.com/terrella-go/terrella/sim/services/internal/kafka"

@@ -1,6 +1,6 @@
 package services
 
-import "github.com/terrella-go/terrella/sim/internal/image"
+import "github.com/terrella-go/terrella/internal/stack/image"
 
 // These are the ports that images expose, and the lines of their output that their stand-ins don't print. A test that
 // starts a container waits for such a line. Lines that depend on the tag or the settings come from the image's reader.

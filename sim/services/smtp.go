@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/terrella-go/terrella/internal/stack/mail"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/mail"
 	"github.com/terrella-go/terrella/sim/services/internal/authority"
 	"github.com/terrella-go/terrella/sim/services/internal/provider"
 	"github.com/terrella-go/terrella/sim/services/internal/server"

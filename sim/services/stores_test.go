@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/serial/scenario"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/scenario"
 	"github.com/terrella-go/terrella/sim/services"
 	"github.com/terrella-go/terrella/sim/workload"
 )

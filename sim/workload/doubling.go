@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // This file checks that a system which runs jobs at least once stops doubling them after healing.

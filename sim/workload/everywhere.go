@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // Many systems take writes only at their leader, so a server that refuses them may be a follower. But if all servers

@@ -4,8 +4,8 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
+	"github.com/terrella-go/terrella/internal/setup/probe"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/probe"
 )
 
 // runProbe is [probe.Run]. While terrella init looks for requests, its test calls this by its link name, since a test

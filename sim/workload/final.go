@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // The pause between two rounds of final operations doubles from firstPause to longestPause.

@@ -17,9 +17,9 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // HTTP is a ready client for a System whose servers speak HTTP. It keeps cookies, and tells requests that have failed

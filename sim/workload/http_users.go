@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // This file has the users of an HTTP client, and their logins.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // An Operator has named actions that must not disturb the other workloads, such as to compact, to defragment or

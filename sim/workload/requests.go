@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // Requests keep an HTTP service busy, so that faults meet its handlers. Each is a method, a path or a URL, and perhaps a

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/scenario"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/scenario"
 )
 
 // Serial finds lost, duplicated and half-done writes without a check of yours. You list a few requests, and

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/protocol"
-	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/requests"
 )
 
 // actions returns the requests, the functions and the actions of a test as one list. Its errors complete a sentence

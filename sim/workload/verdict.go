@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
-	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // These properties belong to several workloads.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/workload"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/terrella-go/terrella/examples/databases/internal/need"
-	"github.com/terrella-go/terrella/internal/images"
+	"github.com/terrella-go/terrella/internal/build/images"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )

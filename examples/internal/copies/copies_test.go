@@ -17,7 +17,7 @@ import (
 	"testing/fstest"
 
 	"github.com/terrella-go/terrella/examples/internal/planted"
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 
 	// The copies are built from this package. The import makes go test forget a cached result when it changes.
 	_ "github.com/terrella-go/terrella/sim/workload"

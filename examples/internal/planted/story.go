@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/follow"
-	"github.com/terrella-go/terrella/internal/explain/story"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/report/explain/follow"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A Story is what the report of a bug has to tell about a value.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/examples/internal/measure"
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 	"github.com/terrella-go/terrella/sim"
 )
 

@@ -25,10 +25,10 @@ const library = "vendor/"
 // Stacks are printed without them.
 func Machinery(fn string) bool {
 	if own, ok := strings.CutPrefix(strings.TrimPrefix(fn, library), module); ok {
-		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.", "internal/kernel.",
-			"sim/internal/node.", "sim/internal/container.", "sim/internal/record.", "sim/internal/place.",
-			"sim/internal/docker.", "sim/internal/scenario.", "sim/internal/overlap.", "sim/internal/image.(*SQL).",
-			"internal/faults.", "internal/machine.", "internal/machine/")
+		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.", "internal/world/kernel.",
+			"internal/world/node.", "internal/stack/container.", "internal/world/record.", "internal/world/place.",
+			"internal/stack/docker.", "internal/serial/scenario.", "internal/serial/overlap.", "internal/stack/image.(*SQL).",
+			"internal/world/faults.", "internal/world/machine.", "internal/world/machine/")
 	}
 	return hasPrefix(fn, "runtime.", "internal/sync.", "sync.runtime_", "syscall.runtime_", "sync.(*WaitGroup).Go",
 		"context.(*cancelCtx).propagateCancel")

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // BenchmarkHolds reports how many worlds with holding seeds a bug needs, as BenchmarkStrategies does

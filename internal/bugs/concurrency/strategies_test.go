@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // BenchmarkStrategies compares the default mix of strategies with each of its parts. It reports the

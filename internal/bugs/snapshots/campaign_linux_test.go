@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/sweep"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 var branchCount = flag.Int("branches", 60, "how many branches TestUseStaysLevel runs")

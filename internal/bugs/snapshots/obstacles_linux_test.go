@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 const measured = "the run has coverage, a profile or the race detector"

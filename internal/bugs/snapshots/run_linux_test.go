@@ -15,7 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/processes"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 )
 
 // A run is one process of TestSubject.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/migrate"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
 )
 
 const off = "-sim.snapshots=false"

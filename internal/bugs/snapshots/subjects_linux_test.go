@@ -21,8 +21,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/snapshot"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/snapshot"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 	"github.com/terrella-go/terrella/sim/workload"

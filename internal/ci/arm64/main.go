@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 const (
@@ -27,7 +27,7 @@ const (
 
 // tested are the packages whose tests the machine gets.
 var tested = []string{
-	"./" + conformance, "./internal/machine/native/stub", "./sim", "./sim/services/internal/selfcheck",
+	"./" + conformance, "./internal/world/machine/native/stub", "./sim", "./sim/services/internal/selfcheck",
 	"./" + snapshots,
 }
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 	simnet "github.com/terrella-go/terrella/net"
 )
 

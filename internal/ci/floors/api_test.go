@@ -43,7 +43,7 @@ func TestPublicAPIHasNoInternalTypes(t *testing.T) {
 func TestInternalTypesAreFound(t *testing.T) {
 	const source = `package planted
 
-import "github.com/terrella-go/terrella/internal/trace"
+import "github.com/terrella-go/terrella/internal/world/trace"
 
 var V map[string][]trace.Kind
 func F(func(...*trace.Log)) {}
@@ -66,7 +66,7 @@ func (*Clean) unexported2(trace.Kind) {}
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := types.Config{Importer: newImporter(t, "./internal/trace")}
+	config := types.Config{Importer: newImporter(t, "./internal/world/trace")}
 	pkg, err := config.Check(module+"/planted", fset, []*ast.File{file}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -30,16 +30,16 @@ var doors = []struct{ why, functions string }{
 	{"it confines a recording to the directory that the user has named",
 		"cmd/terrella/internal/firsttest.readRecordingIn"},
 	{"it is the door for what is written", "internal/base/wholefile"},
-	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
+	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/build/toolchain internal/build/reexec"},
 	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
 	{"it reads what the system says of processes",
-		"sim/internal/leftovers " +
-			"internal/base/processes internal/machine/native/stub.describe internal/machine/native/stub.Thread.stat " +
-			"internal/machine/memory.NewTracker"},
-	{"it looks at its own process, and opens the files again that this has open", "internal/snapshot"},
-	{"it removes the directory that it has named at random for a worker", "internal/worker.Process.listen"},
+		"internal/world/leftovers " +
+			"internal/base/processes internal/world/machine/native/stub.describe internal/world/machine/native/stub.Thread.stat " +
+			"internal/world/machine/memory.NewTracker"},
+	{"it looks at its own process, and opens the files again that this has open", "internal/world/snapshot"},
+	{"it removes the directory that it has named at random for a worker", "internal/search/worker.Process.listen"},
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/exact/replays"},
-	{"its files are in the user's cache, or the user names them or their directories", "internal/launcher"},
+	{"its files are in the user's cache, or the user names them or their directories", "internal/build/launcher"},
 	{"it runs on a node, whose disk is simulated", "sim/compose.request.send"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
@@ -51,29 +51,29 @@ var doors = []struct{ why, functions string }{
 			"cmd/terrella/internal/firsttest.stackTest.probeFiles " +
 			"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/firsttest.packageName " +
 			"cmd/terrella/internal/firsttest.withFreeNames cmd/terrella/internal/firsttest.listenPort " +
-			"internal/base/github.AppendSummary internal/runner.appendLine"},
+			"internal/base/github.AppendSummary internal/search/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables sim/compose.reading.resolved cmd/terrella/internal/planner.sources.read cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
-		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.readSaved internal/base/project.Locate"},
+		"cmd/terrella/internal/build.Toolchains.Tests internal/search/runner.Runner.readSaved internal/base/project.Locate"},
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command " +
-		"internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed " +
-		"internal/runner/changed.parsePackage"},
+		"internal/search/runner/catalogue.cataloguer.folder internal/search/runner.Runner.renamed " +
+		"internal/search/runner/changed.parsePackage"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
-		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/campaign.Package.Build internal/campaign.removeAll " +
+		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/search/campaign.Package.Build internal/search/campaign.removeAll " +
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
-		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
-		"sim.references.share sim.references.forget internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
-		"internal/worker.confine internal/runner/options.Options.Note"},
-	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/internal/fleet.Fleet.Fetch nats/internal/fleet.StartServer"},
+		"cmd/terrella/internal/firsttest.stackTest.probe internal/search/runner/pipeline.Discard internal/search/runner.New " +
+		"sim.references.share sim.references.forget internal/search/worker.Server.input internal/search/worker.Leave internal/search/worker.ReadJournal " +
+		"internal/search/worker.confine internal/search/runner/options.Options.Note"},
+	{"names follow from what was found, below the folder that the user names", "internal/search/campaign.store internal/search/campaign/flaky.Worker.keep internal/failure/findings.Set.Collect nats/internal/fleet.Fleet.Fetch nats/internal/fleet.StartServer"},
 	{"it removes the temporary directory that it has made", "cmd/terrella/internal/fuzz.racesVerb.main"},
-	{"it limits what it reads, and gives all of that back to the handler", "sim/internal/overlap.peekBody"},
-	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.testExisting"},
+	{"it limits what it reads, and gives all of that back to the handler", "internal/serial/overlap.peekBody"},
+	{"it is the folder that the process was in", "internal/search/runner.surroundings.restore sim.Config.testExisting"},
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.libraryFiles cmd/terrella/internal/self"},
-	{"it reads the programs that are installed", "internal/base/installed internal/machine/hostfs sim.hashOf"},
-	{"its files are in a folder of the cache that internal/base/cache checks", "internal/machine/provision"},
+	{"it reads the programs that are installed", "internal/base/installed internal/world/machine/hostfs sim.hashOf"},
+	{"its files are in a folder of the cache that internal/base/cache checks", "internal/world/machine/provision"},
 	{"it keeps images in the cache, under numbers and digests instead of their own names",
-		"internal/images disk.inode.readOrigin"},
+		"internal/build/images disk.inode.readOrigin"},
 	{"the test names its schema, and all else is on a simulated node", "sim/services"},
-	{"it is a file that the race detector writes to", "internal/runner/races"},
+	{"it is a file that the race detector writes to", "internal/search/runner/races"},
 }
 
 // Names and sizes that others choose go through internal/base/outside, and files are written by

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -16,7 +17,7 @@ const module = "github.com/terrella-go/terrella"
 
 func TestImports(t *testing.T) { eachFile(t, checkFile) }
 
-// Processes talk to workers by package internal/worker alone: nobody else knows how one is started.
+// Processes talk to workers by package internal/search/worker alone: nobody else knows how one is started.
 func TestWorkersHaveOneProtocol(t *testing.T) {
 	const variable = "TERRELLA_" + "WORKER"
 	found := 0
@@ -28,8 +29,8 @@ func TestWorkersHaveOneProtocol(t *testing.T) {
 		if !strings.Contains(string(text), variable) {
 			return
 		}
-		if found++; folder != "internal/worker" {
-			t.Errorf("%s knows %s; use internal/worker", path, variable)
+		if found++; folder != "internal/search/worker" {
+			t.Errorf("%s knows %s; use internal/search/worker", path, variable)
 		}
 	})
 	if found == 0 {
@@ -133,7 +134,11 @@ func forbidden(r *rule, name string) string {
 		}
 		for may := range strings.FieldsSeq(r.may) {
 			folder, below := strings.CutSuffix(may, "/...")
-			for _, f := range []string{folder, "internal/" + folder} {
+			folders := []string{folder}
+			for _, stage := range stages {
+				folders = append(folders, path.Join("internal", stage, folder))
+			}
+			for _, f := range folders {
 				if below && within(own, f) || target != nil && target.folder == f {
 					return ""
 				}
@@ -143,8 +148,8 @@ func forbidden(r *rule, name string) string {
 	}
 	if name == "testing" || strings.HasPrefix(name, "testing/") {
 		switch r.folder {
-		case "sim", "sim/compose", "internal/runner", "internal/reexec", "internal/existing",
-			"internal/images/imagetest", "sim/workload", "sim/internal/probe":
+		case "sim", "sim/compose", "internal/search/runner", "internal/build/reexec", "internal/build/existing",
+			"internal/build/images/imagetest", "sim/workload", "internal/setup/probe":
 			return ""
 		}
 		return "only what is used from tests imports testing"
@@ -169,18 +174,18 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 		{"net", module + "/disk", false},
 		{"disk", module + "/net", false},
 		{"clock", module + "/sim", false},
-		{"checker", module + "/internal/kernel", false},
-		{"internal/kernel", module + "/net", false},
+		{"checker", module + "/internal/world/kernel", false},
+		{"internal/world/kernel", module + "/net", false},
 		{"net", "testing", false},
 		{"net", "github.com/spf13/cobra", false},
 		{"sim", "golang.org/x/exp/rand", false},
-		{"internal/runner", module + "/sim", false},
-		{"internal/runner", module + "/net", false},
-		{"net", module + "/internal/kernel/selfcheck", false},
-		{"internal/trace", module + "/internal/explain/story", false},
-		{"internal/machine/vfs", module + "/internal/machine/process", false},
+		{"internal/search/runner", module + "/sim", false},
+		{"internal/search/runner", module + "/net", false},
+		{"net", module + "/internal/world/kernel/selfcheck", false},
+		{"internal/world/trace", module + "/internal/report/explain/story", false},
+		{"internal/world/machine/vfs", module + "/internal/world/machine/process", false},
 		{"sim", module + "/internal/ci", false},
-		{"sim/workload", module + "/internal/hooks", false},
+		{"sim/workload", module + "/internal/world/hooks", false},
 		{"cmd/terrella", module + "/internal/bugs/services", false},
 		{"net", "net/netip", true},
 		{"sim", module + "/net", true},

@@ -16,10 +16,19 @@ import (
 )
 
 // reporters are the folders whose packages write reports for people. Nobody may look for their
-// sentences in a text: what a program needs to know stands in the answers of internal/worker, so that
+// sentences in a text: what a program needs to know stands in the answers of internal/search/worker, so that
 // any sentence can be reworded.
 var reporters = []string{
-	"sim", "internal/runner", "internal/search", "internal/faults", "internal/results", "internal/worker",
+	"sim", "internal/search", "internal/report", "internal/stack", "internal/serial/overlap", "internal/serial/scenario",
+	"internal/setup/probe", "internal/world/faults", "internal/world/node", "internal/world/record",
+	"internal/failure/results",
+}
+
+// quoters are the folders among those that have the sentences of other programs: the race detector, servers and their
+// tools, and the go command.
+var quoters = []string{
+	"internal/search/runner/races", "internal/search/campaign", "internal/report/explain", "internal/report/decode",
+	"internal/report/viewer", "internal/report/cover", "sim/services", "sim/compose/reader",
 }
 
 // framing is what package testing and the go command print around the output of tests.
@@ -27,15 +36,15 @@ var framing = []string{"--- FAIL", "--- PASS", "=== RUN", "FAIL\t", "FAIL", "PAS
 
 // readsFraming are the files that may look for framing, and why.
 var readsFraming = map[string]string{
-	"cmd/terrella/internal/fuzz/unframe.go": "it takes the framing away before terrella races shows a report; the verdict comes from a file",
-	"cmd/terrella/internal/build/output.go": "the go command's exit code is 1 for all that can go wrong; it says in its own lines whether a package was built",
-	"internal/campaign/flaky/native.go":     "it runs a test as users do, without -json, which would make the test verbose; only these lines tell a failed build from a failed test",
-	"internal/search/pool/process.go":       "it takes the framing away before it hands on what a test has printed",
+	"cmd/terrella/internal/fuzz/unframe.go":    "it takes the framing away before terrella races shows a report; the verdict comes from a file",
+	"cmd/terrella/internal/build/output.go":    "the go command's exit code is 1 for all that can go wrong; it says in its own lines whether a package was built",
+	"internal/search/campaign/flaky/native.go": "it runs a test as users do, without -json, which would make the test verbose; only these lines tell a failed build from a failed test",
+	"internal/search/pool/process.go":          "it takes the framing away before it hands on what a test has printed",
 }
 
 // readsReleased are the files that may look for sentences of a release, which can't change any more.
 var readsReleased = map[string]string{
-	"internal/migrate/ending.go": "failure files of aeab153 tell a panic or the place of a deadlock only in words",
+	"internal/failure/migrate/ending.go": "failure files of aeab153 tell a panic or the place of a deadlock only in words",
 }
 
 // searchers are the functions that look for a text in another, by their packages.
@@ -131,7 +140,7 @@ func readsProse(file, text string, sentences []string) string {
 		return ""
 	}
 	if isPhrase(text) && slices.ContainsFunc(sentences, func(s string) bool { return strings.Contains(s, text) }) {
-		return "a report says that, whose words may change; ask internal/worker for a value"
+		return "a report says that, whose words may change; ask internal/search/worker for a value"
 	}
 	return ""
 }
@@ -143,10 +152,8 @@ func TestNobodyReadsReports(t *testing.T) {
 	found := make(map[string][]lookup)
 	for name, f := range sources(t, files) {
 		folder := filepath.ToSlash(filepath.Dir(name))
-		// These have the sentences of the race detector, and of the servers' tools.
-		others := folder == "internal/runner/races" || within(folder, "sim/services") ||
-			within(folder, "sim/compose/reader")
-		if !others && slices.ContainsFunc(reporters, func(r string) bool { return within(folder, r) }) {
+		holds := func(outer string) bool { return within(folder, outer) }
+		if slices.ContainsFunc(reporters, holds) && !slices.ContainsFunc(quoters, holds) {
 			sentences = append(sentences, literals(f)...)
 		}
 		found[name] = searches(files, f)
@@ -178,16 +185,16 @@ func TestNobodyReadsReports(t *testing.T) {
 	}
 }
 
-// Nothing outside of internal/worker speaks its protocol: everybody else calls its functions.
+// Nothing outside of internal/search/worker speaks its protocol: everybody else calls its functions.
 func TestOneProtocol(t *testing.T) {
 	files := token.NewFileSet()
 	for name, f := range sources(t, files) {
-		if within(filepath.ToSlash(filepath.Dir(name)), "internal/worker") {
+		if within(filepath.ToSlash(filepath.Dir(name)), "internal/search/worker") {
 			continue
 		}
 		for _, text := range literals(f) {
 			if strings.HasPrefix(text, "TERRELLA_WORKER") || strings.HasPrefix(text, "TERRELLA_JOURNAL") {
-				t.Errorf("%s names the variable %s, which is between internal/worker and itself", name, text)
+				t.Errorf("%s names the variable %s, which is between internal/search/worker and itself", name, text)
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {

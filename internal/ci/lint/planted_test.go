@@ -75,7 +75,7 @@ func matchesAnything(pattern ast.Expr) bool {
 }
 
 // testsOfPlanted are the files that test the two fields themselves.
-var testsOfPlanted = []string{"internal/campaign/testdata/worlds/worlds_test.go"}
+var testsOfPlanted = []string{"internal/search/campaign/testdata/worlds/worlds_test.go"}
 
 func TestPlantedTestsExpectTheirFailure(t *testing.T) {
 	seen := 0

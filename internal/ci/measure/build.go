@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // A Package is a directory with tests.

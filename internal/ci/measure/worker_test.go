@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 func seedOf(test string, number uint64) plan.Number {

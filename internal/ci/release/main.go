@@ -25,7 +25,7 @@ const mainModule = "github.com/terrella-go/terrella"
 
 // published are the directories of the modules that users can install or require.
 var published = []string{
-	".", "antithesis", "internal/images/pull", "internal/decode/wire", "mcp", "nats", "sim/compose/reader",
+	".", "antithesis", "internal/build/images/pull", "internal/report/decode/wire", "mcp", "nats", "sim/compose/reader",
 	"sim/services/servers",
 }
 

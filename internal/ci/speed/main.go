@@ -61,7 +61,7 @@ var measurements = []measurement{
 		{"two-builds-ms", "first world after an edit with plain `go test`, real time", milliseconds},
 		{"two-builds/plain", "first world after an edit with plain `go test`, compared with a test without worlds",
 			ratio},
-	}, run: benchmark("internal/reexec", "Start", 11), guarded: "two-builds/plain", rounds: 1},
+	}, run: benchmark("internal/build/reexec", "Start", 11), guarded: "two-builds/plain", rounds: 1},
 	{rows: []row{{"x-loopback", "HTTP request, CPU time compared with real loopback", ratio}},
 		run: benchmark("sim", "FirstProgram/default", 200), guarded: "x-loopback", rounds: 5},
 	{rows: []row{{"x-loopback", "gRPC call, CPU time compared with real loopback", ratio}},
@@ -77,7 +77,7 @@ var measurements = []measurement{
 	{rows: []row{{"x-real-time", "three NATS servers in a storm, speed compared with real time", ratio}},
 		run: benchmark("examples/real/nats", "Storm", 24)},
 	{rows: []row{{"x-one-core", "worlds per second on 2 cores, compared with 1 core", ratio}},
-		run: benchmark("internal/runner", "Cores", 3)},
+		run: benchmark("internal/search/runner", "Cores", 3)},
 	{rows: []row{
 		{"nodes-x-time", "10 times the nodes, CPU time", ratio},
 		{"nodes-x-memory", "10 times the nodes, memory", ratio},
@@ -185,7 +185,7 @@ func benchmark(dir, name string, times int) func(string) (map[string]float64, er
 	return func(tree string) (map[string]float64, error) {
 		args := []string{"test", "./" + dir, "-vet=off", "-run=^$",
 			"-bench=^Benchmark" + name + "$", fmt.Sprintf("-benchtime=%dx", times)}
-		if dir != "internal/reexec" { // that compares the toolchains, so it has to find the user's
+		if dir != "internal/build/reexec" { // that compares the toolchains, so it has to find the user's
 			args = append([]string{"run", "./cmd/terrella"}, args...)
 		}
 		cmd := exec.Command("go", args...)

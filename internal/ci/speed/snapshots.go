@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // snapshots compares the sweep of workload.Serial on examples/stack with and without snapshots.

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // builds makes the test binaries of packages, each once.

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // edits are changes that fix no bug. The first renames the helper functions of the tests and moves

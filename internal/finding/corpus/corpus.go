@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // A Bug is a test that fails, and the lines that its fix changes.

@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // A Find is the first world in which a bug shows.

@@ -17,9 +17,9 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 // modules has a line for each module: its path, its version, and packages.

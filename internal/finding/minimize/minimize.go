@@ -10,9 +10,9 @@ import (
 	"fmt"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/shrink"
+	"github.com/terrella-go/terrella/internal/search/shrink"
 )
 
 // bases is from how many base seeds each bug is searched for.

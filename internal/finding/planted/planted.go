@@ -18,8 +18,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
-	"github.com/terrella-go/terrella/internal/plan"
 )
 
 // A Score has the settings of a measurement.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 // A world is what a search keeps of one.

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/explain/story"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/report"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A recording is all that the report of a failure is written from.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
 )
 
 // sectionScores says for each section of a timeline what the reports lose without it.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // This file has the baseline of a sweep, the faults at its sites, and how one is tried.

@@ -3,9 +3,9 @@ package sweep
 import (
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // This file lists the worlds for the requests of existing tests. The first world of a pair shows whether it works

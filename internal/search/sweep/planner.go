@@ -5,7 +5,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // This file decides which faults each scenario of workload.Serial gets, and in which order.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // A budget may end long before the faults of a worker with many writes do.

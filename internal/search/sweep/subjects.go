@@ -3,7 +3,7 @@ package sweep
 import (
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 

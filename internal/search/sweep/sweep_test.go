@@ -5,10 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // The worlds of a pair are known only when its first world has run, so the time that is left needs an estimate.

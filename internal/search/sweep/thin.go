@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 

@@ -3,9 +3,9 @@ package sweep
 import (
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // LongTimers is given the case of a failure that a sweep has found. If its fault makes a call hang,

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // A Failure is a world that failed, as it was found.

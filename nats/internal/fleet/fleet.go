@@ -21,7 +21,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/nats-io/nuid"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // A Config says where a campaign's queue is. URL and Name are needed.

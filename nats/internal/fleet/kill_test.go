@@ -16,10 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // chaos is for how long TestKills kills. A longer run:

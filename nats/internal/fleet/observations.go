@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // A machineReport is what a machine stores when it ends.

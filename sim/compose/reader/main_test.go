@@ -286,6 +286,6 @@ func TestTypesAreACopy(t *testing.T) {
 		_, texts[i], _ = strings.Cut(string(data), "\npackage stack")
 	}
 	if texts[0] == "" || texts[0] != texts[1] {
-		t.Error("internal/stack/stack.go differs from sim/internal/stack/stack.go; make the same change in both")
+		t.Error("internal/stack/stack.go differs from internal/stack/stack.go; make the same change in both")
 	}
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // All finds the packages with tests that match accepts and that may run worlds, and builds

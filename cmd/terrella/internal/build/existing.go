@@ -13,7 +13,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // Tests that know nothing of Terrella are built by a toolchain whose standard library holds package
@@ -22,7 +22,7 @@ import (
 
 // existingPackage is linked into each test binary, under another name, which package testdeps may import.
 const (
-	existingPackage = self.Module + "/internal/existing"
+	existingPackage = self.Module + "/internal/build/existing"
 	linkedPackage   = self.Module + "/existing"
 )
 

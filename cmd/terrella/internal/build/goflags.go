@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // GoFlags is the value of GOFLAGS, one flag an element.

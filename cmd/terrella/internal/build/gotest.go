@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 type testResult struct {

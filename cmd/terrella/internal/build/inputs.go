@@ -8,8 +8,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // Settings are what decides a build, apart from the files and the environment.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 func TestWatcher(t *testing.T) {

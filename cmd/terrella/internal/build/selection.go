@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // ParseRun reads the value of --run.

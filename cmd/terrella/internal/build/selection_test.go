@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 func TestLeftOut(t *testing.T) {

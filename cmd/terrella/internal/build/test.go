@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // TestCommand returns the verb test.

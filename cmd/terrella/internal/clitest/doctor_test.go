@@ -7,7 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 )
 
 func TestDoctor(t *testing.T) {

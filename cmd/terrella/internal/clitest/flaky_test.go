@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 // Tests that fail now and then, each for a reason that is common, are all found by the default
@@ -19,7 +19,7 @@ func TestFlakyTestsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: runs 300 worlds of twelve tests")
 	}
-	shop := filepath.Join("..", "..", "..", "..", "internal", "campaign", "flaky", "testdata", "shop")
+	shop := filepath.Join("..", "..", "..", "..", "internal", "search", "campaign", "flaky", "testdata", "shop")
 	a := call{dir: shop, args: []string{"flaky", "--json", "--out", t.TempDir()}}.run(t)
 	var found struct{ Tests []flaky.Result }
 	if err := json.Unmarshal([]byte(a.stdout), &found); err != nil || a.code != console.ExitFailed {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 // A test is steady only if worlds have run all of it and go test agrees. It is broken only if go
@@ -21,7 +21,7 @@ func TestFlakyJudgesOnlyWhatItControls(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: compares worlds with go test, for each test")
 	}
-	dir := filepath.Join("..", "..", "..", "..", "internal", "campaign", "flaky", "testdata", "limits")
+	dir := filepath.Join("..", "..", "..", "..", "internal", "search", "campaign", "flaky", "testdata", "limits")
 	before := filesBelow(t, dir)
 	a := call{
 		dir:  dir,

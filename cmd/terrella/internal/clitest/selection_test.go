@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/failure/findings"
 )
 
 const selected = "./testdata/selected"
@@ -49,8 +49,8 @@ func TestFuzzSaysWhatDidNotRun(t *testing.T) {
 		{"no such test", "Nowhere", nil, 3, []string{"no test in ./testdata/selected has worlds", "!no failures"}},
 		{"no such subtest", "Group/nowhere", nil, 3, []string{"no world was run", "!no failures"}},
 		{"all is skipped", "Skips", nil, 3, []string{"each world was skipped", "!no failures"}},
-		{"some is skipped", "Skips|Alone", []string{"../../../../internal/campaign/shard"}, 0, []string{
-			"no failures", "2 worlds skipped", "TestSkipsItself, TestSkipsWorlds", "../../../../internal/campaign/shard is left out",
+		{"some is skipped", "Skips|Alone", []string{"../../../../internal/search/campaign/shard"}, 0, []string{
+			"no failures", "2 worlds skipped", "TestSkipsItself, TestSkipsWorlds", "../../../../internal/search/campaign/shard is left out",
 		}},
 		{"idle shard", "Alone", []string{"--shard=3/4"}, 0, []string{"shard 3/4 has nothing to do", "!no failures"}},
 		{"idle shard without worlds", "SkipsItself", []string{"--shard=3/4"}, 3, []string{"!nothing to do"}},

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/cover"
+	"github.com/terrella-go/terrella/internal/report/cover"
 )
 
 // CoverUsage describes the flag --cover.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/failure/findings"
 )
 
 // A Reply is what a verb prints with --json: one object, which begins with these fields. What the

@@ -13,11 +13,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/requests"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/setup/recording"
+	"github.com/terrella-go/terrella/internal/setup/routes"
 )
 
 // An answer is a request, or else a statement of SQL.

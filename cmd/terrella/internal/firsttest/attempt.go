@@ -14,11 +14,11 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // An attempt is what came of one world.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 func TestFailedStartRepeatsHowToMakeDotenv(t *testing.T) {

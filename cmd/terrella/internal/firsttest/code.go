@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/requests"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // ChecksData reports whether the test uses workload.Serial.

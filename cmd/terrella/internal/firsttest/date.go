@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // A laterStart is the Config.Start of a test. It is stored in answers.json.

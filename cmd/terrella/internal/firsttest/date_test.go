@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 func findingsWithStatus(status int) explore.Findings {

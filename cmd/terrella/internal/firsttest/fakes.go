@@ -20,8 +20,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // A fake is a line of the test that plays an outside host. It is stored in answers.json.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // given is what the user has told init.

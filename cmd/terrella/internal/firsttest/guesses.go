@@ -18,11 +18,11 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/setup/routes"
 )
 
 const (

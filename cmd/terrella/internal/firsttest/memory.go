@@ -18,9 +18,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/stackplan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // memorySchema is the version of answers.json. Release da6ecf89 wrote version 1 without saying so.

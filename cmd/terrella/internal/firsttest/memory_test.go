@@ -12,7 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // withMemory returns a written test whose answers.json has the given contents, and the name of that file.

@@ -13,7 +13,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
 	"github.com/terrella-go/terrella/internal/base/shell"
-	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
 )
 
 // plan works out how the stack starts.

@@ -1,7 +1,7 @@
 package firsttest
 
 // Package routes only guesses. So init builds a probe, which is a test that starts the stack and tries requests in it
-// (sim/internal/probe). The probe exists only in an overlay, and the cache keeps its binary.
+// (internal/setup/probe). The probe exists only in an overlay, and the cache keeps its binary.
 
 import (
 	"cmp"
@@ -19,10 +19,10 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // tryRequests gives the test what the probe finds with the guesses and with the user's answers.

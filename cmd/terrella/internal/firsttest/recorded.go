@@ -10,7 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // A recordedRow is a recorded request that is not in the test as it was recorded. It is a type of --json.

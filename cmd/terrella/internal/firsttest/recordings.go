@@ -9,11 +9,11 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/setup/recording"
+	"github.com/terrella-go/terrella/internal/setup/routes"
 )
 
 // largestRecording allows for the pictures that a browser records too.

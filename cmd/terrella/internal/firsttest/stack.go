@@ -9,13 +9,13 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/setup/routes"
 )
 
 //go:embed first_stack_test.go.txt

@@ -8,9 +8,9 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/requests"
-	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 // This file tells the user what the test runs and checks.

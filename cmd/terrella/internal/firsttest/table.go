@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 type requestTable struct {

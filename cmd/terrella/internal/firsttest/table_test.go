@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/requests"
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/setup/explore"
 )
 
 func TestResultNamesTheDroppedHeadersOfAnAnswer(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/baseline"
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/failure/baseline"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // reportAccepted says which accepted failures and excused exits the worlds had.

@@ -21,9 +21,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 type flakyVerb struct {

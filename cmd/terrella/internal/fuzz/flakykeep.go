@@ -13,9 +13,9 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
-	"github.com/terrella-go/terrella/internal/migrate"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 // permanentTest is the file that repeats a failure in each run of go test.

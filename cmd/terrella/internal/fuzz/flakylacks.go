@@ -7,7 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
 )
 
 // explainLacks adds to a verdict what the test has looked for in vain.

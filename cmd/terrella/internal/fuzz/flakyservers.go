@@ -16,9 +16,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // serverFlags are those of flaky that are about integration tests. Their paths are the user's.

@@ -22,11 +22,11 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/campaign/shard"
-	"github.com/terrella-go/terrella/internal/cover"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/findings"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/report/cover"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign/shard"
 	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 

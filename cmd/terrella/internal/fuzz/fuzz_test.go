@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 func TestSummaryOfAStatus(t *testing.T) {

@@ -19,11 +19,11 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/campaign/flaky"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/results"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 type racesVerb struct {

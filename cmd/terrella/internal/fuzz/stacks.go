@@ -3,7 +3,7 @@ package fuzz
 import (
 	"fmt"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 // reportStacks says which programs the tests of stacks have run, and which they have left out.

@@ -6,7 +6,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 func writeUsage(to io.Writer, built time.Duration, u campaign.Usage) error {

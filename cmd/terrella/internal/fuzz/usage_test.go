@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/search/campaign"
 )
 
 func TestWriteUsage(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // A Terminal is where a user answers questions.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // maxPlans is how many choices of compose files get a plan.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 func TestMigrationsThatNobodyRuns(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // A Stack is what a first test starts: some compose files, or else the programs under cmd.

@@ -23,7 +23,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/shell"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // This file reads the source of the user's programs, for what the compiler would miss and for the variables that they

@@ -17,9 +17,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/search/campaign"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // openDebugger runs the world under Delve, which stops at the step. Ordinary is the optimized build of the tests, or nil

@@ -1,10 +1,10 @@
 package replay
 
 import (
-	"github.com/terrella-go/terrella/internal/decode/traffic"
-	"github.com/terrella-go/terrella/internal/explain/story"
-	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/report/decode/traffic"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // decodeLate reads the messages of a trace that was recorded without the decoder, and that still has its bytes. If that

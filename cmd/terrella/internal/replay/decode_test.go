@@ -4,12 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/explain/story"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 func TestTraceWithoutMessagesIsDecoded(t *testing.T) {
-	run, err := ReadTrace("../../../../internal/explain/follow/testdata/outbox.trace", trace.ReadRun)
+	run, err := ReadTrace("../../../../internal/report/explain/follow/testdata/outbox.trace", trace.ReadRun)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,7 @@ package replay
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
 // Of two plans only what they mean is compared.

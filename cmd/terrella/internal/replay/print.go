@@ -17,7 +17,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
 // --print adds logging to a run after the fact. Delve only reads memory while the whole process stands still, so the

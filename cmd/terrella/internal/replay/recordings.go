@@ -19,8 +19,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // The cache keeps the last replay of each world, so that a closer look at it builds and runs nothing. A stale

@@ -14,9 +14,9 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/explain/follow"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/viewer"
+	"github.com/terrella-go/terrella/internal/report/explain/follow"
+	"github.com/terrella-go/terrella/internal/report/viewer"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A show says what is shown of a recorded run.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
-	"github.com/terrella-go/terrella/internal/launcher"
+	"github.com/terrella-go/terrella/internal/build/launcher"
 )
 
 // ContainerCommand returns the verb container.

@@ -13,9 +13,9 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/decode/traffic"
-	"github.com/terrella-go/terrella/internal/launcher"
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/launcher"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/report/decode/traffic"
 )
 
 // buildInAdvance fills the container's caches, because editors end a test long before a first build is over. It returns
@@ -59,7 +59,7 @@ func prepare() error {
 	stock := exec.Command("go")
 	stock.Dir = dir
 	failures = append(failures,
-		compile(stock, "-mod=readonly", self.Module+"/internal/reexec/inside"),
+		compile(stock, "-mod=readonly", self.Module+"/internal/build/reexec/inside"),
 		compile(tc.Go(dir), append([]string{"-test"}, found.tests...)...))
 	if found.programs != nil { // with -e, since no test may need a program that is broken
 		failures = append(failures, compile(tc.Go(dir), append([]string{"-e"}, found.programs...)...))

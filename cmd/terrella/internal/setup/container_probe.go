@@ -8,8 +8,8 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/launcher"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/build/launcher"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 )
 
 // checkRealPrograms fails unless worlds in the container can run programs such as PostgreSQL. That depends on the

@@ -16,8 +16,8 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
 )
 
 // DoctorCommand returns the verb doctor.
@@ -168,7 +168,7 @@ func buildSelfCheck(tc *build.Toolchain, dir string) (string, error) {
 		return "", fmt.Errorf("no module here requires %s, from which it is built: run doctor in one that does\n%w", self.Module, err)
 	}
 	binary := filepath.Join(dir, "selfcheck.exe")
-	if out, err := tc.Build("build", "-o", binary, self.Module+"/internal/kernel/selfcheck/run"); err != nil {
+	if out, err := tc.Build("build", "-o", binary, self.Module+"/internal/world/kernel/selfcheck/run"); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, bytes.TrimSpace(out))
 	}
 	return binary, nil

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
+	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
 )
 
 // Reports that disagree, or that missed what was planted, end the command with exit code 4.

@@ -15,7 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/shell"
-	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // EnvCommand returns the verb env.

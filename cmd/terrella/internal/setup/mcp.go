@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // mcpPackage is the program that speaks the protocol, so that this one need not. It is in a module

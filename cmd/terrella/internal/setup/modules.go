@@ -22,11 +22,11 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/pinned"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/decode/traffic"
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/stackplan"
-	"github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/report/decode/traffic"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // onDemand lists the programs that Terrella downloads when a run first needs them. Only running a test tells which of

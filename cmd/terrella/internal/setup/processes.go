@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/subprocess"
-	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
+	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
 )
 
 // conditions are the environments in which the self-check has to come to the same.

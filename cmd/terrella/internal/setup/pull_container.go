@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/launcher"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/launcher"
 )
 
 // Tests in the container read images from its cache, but only this machine can reach the engine. So terrella pull stays

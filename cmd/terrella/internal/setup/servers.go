@@ -9,7 +9,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 )
 
 // examineServers checks that real programs and the installed servers run in worlds. Many tests need none.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/prng"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
+	patched "github.com/terrella-go/terrella/internal/build/toolchain"
 )
 
 // VersionCommand returns the verb version.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/failure/findings"
 )
 
 // A Tree is a repository, or a module or folder outside of one. It finds packages and

@@ -9,8 +9,8 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/baseline"
-	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/failure/baseline"
+	"github.com/terrella-go/terrella/internal/failure/findings"
 )
 
 // baselines has the baseline files of the tests that triage has come across. A test's own worlds pass for its known

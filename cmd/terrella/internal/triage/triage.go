@@ -18,10 +18,10 @@ import (
 	"github.com/terrella-go/terrella/internal/base/github"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	"github.com/terrella-go/terrella/internal/baseline"
-	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/cover"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/failure/baseline"
+	"github.com/terrella-go/terrella/internal/failure/findings"
+	"github.com/terrella-go/terrella/internal/report/cover"
+	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
 // Command returns the verb triage.

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/images/imagetest"
-	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/images/imagetest"
+	"github.com/terrella-go/terrella/internal/stack/stackplan"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
 )

@@ -13,8 +13,8 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/users"
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/images/imagetest"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/images/imagetest"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/machine/native/image"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/world/machine/native/image"
+	"github.com/terrella-go/terrella/internal/world/machine/native/stub"
 	"github.com/terrella-go/terrella/sim"
 )
 

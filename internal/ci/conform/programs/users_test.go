@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/images"
-	"github.com/terrella-go/terrella/internal/images/imagetest"
+	"github.com/terrella-go/terrella/internal/build/images"
+	"github.com/terrella-go/terrella/internal/build/images/imagetest"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )

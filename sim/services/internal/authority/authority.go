@@ -12,8 +12,8 @@ import (
 	"math/big"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
 )
 
 var (

@@ -10,8 +10,8 @@
 package database
 
 import (
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // This file tells a report of the failovers of a set, and of the commits that they have lost.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"

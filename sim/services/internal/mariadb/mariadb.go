@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/machine/provision"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/machine/provision"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )

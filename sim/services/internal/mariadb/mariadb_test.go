@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

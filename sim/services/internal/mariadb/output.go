@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/internal/stack/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

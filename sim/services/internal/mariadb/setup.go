@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )

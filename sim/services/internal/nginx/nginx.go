@@ -12,9 +12,9 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/machine"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A database is what the server says of one.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

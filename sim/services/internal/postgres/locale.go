@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/machine/provision"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/machine/provision"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

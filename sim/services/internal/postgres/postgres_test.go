@@ -3,7 +3,7 @@ package postgres
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
 var little = binary.LittleEndian

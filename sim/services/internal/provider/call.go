@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
 )
 
 // callOf reads a request that is written as in a test.

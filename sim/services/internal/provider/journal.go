@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // Prepare has the API record its requests from now on.

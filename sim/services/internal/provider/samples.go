@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/requests"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A Sample is the response to the requests of a route. Its body may have the placeholders of package requests, and

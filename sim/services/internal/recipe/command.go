@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
 )
 
 // entrypoints are the scripts of images that set a server up, and then run their arguments.

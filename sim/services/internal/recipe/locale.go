@@ -2,7 +2,7 @@ package recipe
 
 import (
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/internal/world/machine/provision"
 )
 
 // Localedef is the program of the C library that compiles locales.

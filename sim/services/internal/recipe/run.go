@@ -14,11 +14,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/control"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/kernel/patched"
-	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
+	"github.com/terrella-go/terrella/internal/world/machine/provision"
 )
 
 var (

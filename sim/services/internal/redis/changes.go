@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // changes reads the commands since the last rewrite of the log. There are none unless appendonly is on.

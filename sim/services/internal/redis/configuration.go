@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/internal/stack/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )

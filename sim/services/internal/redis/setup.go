@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/sim/internal/image"
-	"github.com/terrella-go/terrella/sim/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )
 
 // This file has the failover that a test does by hand, with the option ReplicaOf.

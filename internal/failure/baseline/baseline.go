@@ -1,0 +1,117 @@
+// Package baseline has the file in which a test with workload.Serial keeps its known findings, so that it fails only
+// for new ones. docs/formats.md describes the format.
+//
+// People review the file, write comments into it, and merge it. So it is made of plain lines in a stable order, and an
+// update changes only the lines that have to change.
+package baseline
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+)
+
+// A File is the baseline of one test. The zero File knows of nothing.
+type File struct {
+	// Working has the requests that worked when the file was written.
+	Working []Working
+	Entries []Entry
+
+	// These are the comments above the version, and those after the last entry.
+	heading, footing []string
+}
+
+// Working is a request that has to go on working.
+type Working struct {
+	Name     string
+	comments []string
+}
+
+// An Entry is a known finding.
+type Entry struct {
+	plan.Anomaly
+	// Keep says that no sweep can disprove it, because a storm has found it.
+	Keep bool
+	// Comments are the user's lines above and inside the entry, each with its #.
+	Comments []string
+}
+
+// Name returns the file of a test, relative to the directory of its package. Call says which call of sim.Test in that
+// test it is for, from 1.
+func Name(test string, call int) string {
+	name := filepath.Join("testdata", "sim", filepath.FromSlash(outside.TestFolder(test)))
+	if call > 1 {
+		name += fmt.Sprint("~", call) // the name of a test's folder never ends in that way
+	}
+	return name + ".baseline"
+}
+
+// maxSize limits a file, in bytes.
+const maxSize = 16 << 20
+
+func readText(name string) ([]byte, error) { return outside.ReadFile(name, maxSize) }
+
+// Read returns nil if there is no such file.
+func Read(name string) (*File, error) {
+	data, err := readText(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	f, err := Parse(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return f, nil
+}
+
+// Update changes the file as it is now, so that what people and other runs have written stays. It may call change
+// several times, each time with a newly read file. A file that can't be read is left as it is.
+func Update(name string, change func(*File)) error {
+	return wholefile.Update(name, readText, func(old []byte) ([]byte, error) {
+		f := new(File)
+		if old != nil {
+			var err error
+			if f, err = Parse(old); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		}
+		change(f)
+		return f.Encode(), nil
+	})
+}
+
+// Findings returns the findings of all entries. The file may be nil.
+func (f *File) Findings() (all []plan.Anomaly) {
+	if f == nil {
+		return nil
+	}
+	for _, e := range f.Entries {
+		all = append(all, e.Anomaly)
+	}
+	return all
+}
+
+// Covers reports whether the file knows all of some anomalies, of which there is at least one. The file may be nil.
+func (f *File) Covers(found []plan.Anomaly) bool {
+	return found != nil && samebug.Subtract(found, f.Findings()) == nil
+}
+
+// Remaining says how many findings the baseline in some file has, or returns "" if there are none.
+func Remaining(findings int, file string) string {
+	switch findings {
+	case 0:
+		return ""
+	case 1:
+		return "1 known finding remains in " + file
+	}
+	return fmt.Sprintf("%d known findings remain in %s", findings, file)
+}

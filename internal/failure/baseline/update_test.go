@@ -1,0 +1,104 @@
+package baseline
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+)
+
+func adding(found ...plan.Anomaly) func(*File) { return func(f *File) { f.Add(found, false) } }
+
+func update(t *testing.T, name string, change func(*File)) {
+	t.Helper()
+	if err := Update(name, change); err != nil {
+		t.Error(err)
+	}
+}
+
+func edit(t *testing.T, name, old, replacement string) {
+	t.Helper()
+	text, err := os.ReadFile(name)
+	if err == nil {
+		err = os.WriteFile(name, []byte(strings.Replace(string(text), old, replacement, 1)), 0o666)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func mustRead(t *testing.T, name string) *File {
+	t.Helper()
+	f, err := Read(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+func TestEditInTheMiddleOfAWriteStays(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "a.baseline")
+	update(t, name, adding(trip("cars")))
+	var once sync.Once
+	update(t, name, func(f *File) {
+		once.Do(func() { edit(t, name, "\nfinding", "\n# Ann is on it.\nfinding") })
+		adding(trip("rooms"))(f)
+	})
+	f := mustRead(t, name)
+	if !strings.Contains(string(f.Encode()), "# Ann is on it.") || !f.Covers([]plan.Anomaly{trip("cars", "rooms")}) {
+		t.Errorf("something is lost:\n%s", f.Encode())
+	}
+}
+
+func TestUpdatesAtOnceLoseNothing(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "a.baseline")
+	const count = 8
+	var updates sync.WaitGroup
+	for i := range count {
+		updates.Go(func() { update(t, name, adding(trip(fmt.Sprint("table", i)))) })
+	}
+	updates.Wait()
+	if f := mustRead(t, name); len(f.Entries) != count {
+		t.Errorf("want %d findings in\n%s", count, f.Encode())
+	}
+}
+
+func TestDamagedFileIsNotOverwritten(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "a.baseline")
+	update(t, name, adding(trip("cars")))
+	edit(t, name, "\nfinding", "\n<<<<<<< HEAD\nfinding")
+	err := Update(name, adding(trip("rooms")))
+	if text, _ := os.ReadFile(name); err == nil || !strings.Contains(string(text), "<<<<<<<") {
+		t.Errorf("the error is %v, and the file has\n%s", err, text)
+	}
+}
+
+func TestSweepDropsOnlyWhatWasThereWhenItBegan(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "a.baseline")
+	update(t, name, adding(trip("cars")))
+	edit(t, name, "\nfinding", "\n# old\nfinding")
+	before := mustRead(t, name)
+	edit(t, name, "# old", "# old\n# new")
+	update(t, name, func(f *File) {
+		adding(trip("rooms"))(f)
+		f.SetWorking(nil, []string{"POST /rooms"})
+	})
+
+	update(t, name, func(f *File) {
+		f.Drop(before, nil, func(plan.Anomaly) bool { return true })
+		f.SetWorking(before, []string{"POST /trips"})
+	})
+	text := string(mustRead(t, name).Encode())
+	for part, want := range map[string]bool{
+		"missing cars": false, "# old": false,
+		"missing rooms": true, "# new": true, "works POST /rooms": true, "works POST /trips": true,
+	} {
+		if strings.Contains(text, part) != want {
+			t.Errorf("%q should be there: %t\n%s", part, want, text)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package results
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+)
+
+// An Accepted is a kind of failure that a world accepts; see sim.World.Accept.
+type Accepted struct {
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+	// File says that Name names a failure file; see sim.World.AcceptFile.
+	File bool `json:"file,omitempty"`
+	// Finding says that the file has anomalies, and so covers these anomalies wherever their faults are.
+	Finding bool `json:"finding,omitempty"`
+	// Occurred says that the world had such a failure, and accepted it.
+	Occurred bool `json:"occurred,omitempty"`
+	// Lifted says that somebody wants to see this kind, so it fails the world as usual.
+	Lifted bool `json:"lifted,omitempty"`
+	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
+	Moved *plan.Cause `json:"moved,omitempty"`
+}
+
+// HasCause reports whether the kind is a file that covers a fault at its call sites. Only minimizing may tell whether a
+// failure is of that kind.
+func (a Accepted) HasCause() bool { return a.File && !a.Finding }
+
+// Passed reports whether a world came to its end without a failure, apart from accepted ones.
+func (o *Outcome) Passed() bool { return o.Failure == nil && !o.Halted }
+
+// AvoidedFile reports whether a world has left out a fault that leads to the failure of an accepted file.
+func (o *Outcome) AvoidedFile() bool {
+	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.HasCause() && a.Occurred })
+}
+
+// An AcceptedCount says how many worlds had a kind of failure.
+type AcceptedCount struct {
+	Name   string `json:"name"`
+	Reason string `json:"reason"`
+	File   bool   `json:"file,omitempty"`
+	Worlds int    `json:"worlds"`
+	// Seed is the seed of the first such world. It is nil if there was none. Swept says that this world
+	// was one of the seed's sweep.
+	Seed   *plan.Number `json:"seed,omitempty"`
+	Swept  bool         `json:"swept,omitempty"`
+	Lifted bool         `json:"-"`
+}
+
+// AcceptedCounts are the kinds that the worlds of one test accept, in the order of their names.
+type AcceptedCounts []AcceptedCount
+
+// Add counts a world.
+func (c *AcceptedCounts) Add(o *Outcome) {
+	for _, a := range o.Accepted {
+		i, known := slices.BinarySearchFunc(*c, a.Name, func(n AcceptedCount, name string) int {
+			return strings.Compare(n.Name, name)
+		})
+		if !known {
+			*c = slices.Insert(*c, i, AcceptedCount{Name: a.Name, Reason: a.Reason, File: a.File, Lifted: a.Lifted})
+		}
+		if a.Occurred {
+			c.Occurred(a.Name, o)
+		}
+	}
+}
+
+// Occurred counts a failure of a kind that the world accepts.
+func (c AcceptedCounts) Occurred(name string, o *Outcome) {
+	for i := range c {
+		if n := &c[i]; n.Name == name {
+			if n.Worlds++; n.Seed == nil || n.Swept && o.Sweep == nil {
+				seed := o.Seed
+				n.Seed, n.Swept = &seed, o.Sweep != nil
+			}
+		}
+	}
+}

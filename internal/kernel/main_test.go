@@ -1,5 +1,0 @@
-package kernel_test
-
-import "github.com/terrella-go/terrella/internal/reexec"
-
-func init() { reexec.Init() }

@@ -1,0 +1,17 @@
+module github.com/terrella-go/terrella/internal/report/viewer/browsertest
+
+go 1.25.0
+
+require (
+	github.com/anishathalye/porcupine v1.3.1
+	github.com/chromedp/cdproto v0.159.0
+	github.com/chromedp/chromedp v0.23.0
+	github.com/terrella-go/terrella v0.0.0
+)
+
+require (
+	github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
+	golang.org/x/text v0.3.8 // indirect
+)
+
+replace github.com/terrella-go/terrella => ../../../..

@@ -1,0 +1,196 @@
+package runner
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/report"
+	"github.com/terrella-go/terrella/internal/search"
+)
+
+// A test with workload.Serial does not end at its first finding. It goes on for a while, and then explains the most
+// severe finding, and lists all.
+
+// graceShare says which part of its budget a sweep gets after its first finding that is not minor.
+const graceShare = 3
+
+// sightings are the worlds that have had anomalies.
+type sightings []sighting
+
+type sighting struct {
+	anomalies []plan.Anomaly
+	advice    results.Advice
+	swept     bool
+	// world holds much memory, so it is nil if each of its anomalies has occurred before in the very same form.
+	world *search.World
+}
+
+// add notes the anomalies of a world, and reports whether any of them is new.
+func (list *sightings) add(w search.World, anomalies []plan.Anomaly, swept bool) (isNew bool) {
+	one := sighting{anomalies: anomalies, advice: w.Serial.Advice, swept: swept}
+	earlier := list.all()
+	// An anomaly that an earlier one covers may still be listed as a finding of its own, if both have several faults.
+	// So only an equal anomaly makes a world unnecessary.
+	for _, a := range anomalies {
+		if !slices.ContainsFunc(earlier, func(b plan.Anomaly) bool { return reflect.DeepEqual(a, b) }) {
+			one.world = &w
+		}
+	}
+	*list = append(*list, one)
+	return samebug.Subtract(anomalies, earlier) != nil
+}
+
+func (list sightings) all() (all []plan.Anomaly) {
+	for _, one := range list {
+		all = append(all, one.anomalies...)
+	}
+	return all
+}
+
+func (list sightings) ofSweep() []plan.Anomaly {
+	return slices.DeleteFunc(slices.Clone(list), func(one sighting) bool { return !one.swept }).all()
+}
+
+// of returns the sightings of one finding.
+func (list sightings) of(finding plan.Anomaly) sightings {
+	isOfOther := func(one sighting) bool { return !samebug.Shows(one.anomalies, finding) }
+	return slices.DeleteFunc(slices.Clone(list), isOfOther)
+}
+
+// best returns the first world whose message is about a finding, or else the first that has it at all. It returns nil
+// only if no world has shown the finding, as with an entry of the baseline that has been fixed.
+func (list sightings) best(finding plan.Anomaly) (w *search.World) {
+	for _, one := range list.of(finding) {
+		first := one.anomalies[0]
+		isTypical := first.Kind == finding.Kind && first.With == finding.With &&
+			samebug.Shows(one.anomalies[:1], finding)
+		if one.world != nil && isTypical {
+			return one.world
+		}
+		w = cmp.Or(w, one.world)
+	}
+	return w
+}
+
+// A listedFinding is a finding with a world that shows it.
+type listedFinding struct {
+	report.Listed
+	world *search.World
+}
+
+// findings returns one finding for each flaw, the most severe first. Possibly harmless findings come last.
+func (list sightings) findings() (all []listedFinding) {
+	for _, a := range samebug.Findings(list.all()) {
+		own := list.of(a)
+		f := listedFinding{Listed: report.Listed{Anomaly: a, Worlds: len(own)}, world: list.best(a)}
+		f.Advice = f.world.Serial.Advice
+		for _, one := range own {
+			f.Minor = f.Minor && one.advice.Minor
+			if one.advice.Ignore == nil || f.Ignore == nil {
+				f.Ignore = nil
+			} else {
+				f.Ignore = slices.Concat(f.Ignore, one.advice.Ignore)
+			}
+		}
+		all = append(all, f)
+	}
+	rank := func(f listedFinding) int {
+		if f.Minor {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(all, func(a, b listedFinding) int { return rank(a) - rank(b) })
+	return all
+}
+
+// noteKnown notes the known findings of a world. An update saves each at once.
+func (s *testSearch) noteKnown(w search.World) {
+	s.t.Helper()
+	if w.Serial == nil || w.Serial.Known == nil {
+		return
+	}
+	isNew := s.known.add(w, w.Serial.Known, w.Source == search.Source(s.scenarios))
+	if isNew && s.updatesBaseline() {
+		s.saveBaseline()
+	}
+}
+
+// collects reports whether the search goes on after the failure of a world, because that is a finding.
+func (s *testSearch) collects(w search.World) bool {
+	if len(w.Failure.Anomalies) == 0 || w.SpoilsProcess() || s.t.Failed() {
+		return false
+	}
+	return w.Serial.Advice.Minor || !s.seeksPlanted()
+}
+
+// collect notes a finding, and tells the user at once of the first one, and of the first that is not minor.
+func (s *testSearch) collect(w search.World) {
+	isFirst, isSevere := s.found == nil, !w.Serial.Advice.Minor
+	if s.found.add(w, w.Failure.Anomalies, false) && s.isOfSuite() {
+		s.investigateAtOnce()
+	} else if (isFirst || isSevere && !s.hasSevere) && !s.seeksPlanted() {
+		s.console.Found(w.Outcome)
+	}
+	s.hasSevere = s.hasSevere || isSevere
+}
+
+// hasSeenEnough reports after each world whether the search ends because of its findings. With -sim.since it ends at
+// once, since somebody is waiting for the verdict on a change.
+func (s *testSearch) hasSeenEnough(w search.World) bool {
+	if !s.hasSevere || s.options.KeepGoing {
+		return false
+	}
+	s.sinceSevere += w.Cost()
+	return s.sinceSevere >= usualBudget()/graceShare || s.options.Since != ""
+}
+
+// usualBudget returns the budget of a sweep that nobody has asked to be complete.
+func usualBudget() time.Duration {
+	if testing.Short() {
+		return scenarioBudget / shortPart
+	}
+	return scenarioBudget
+}
+
+// investigateFindings takes the most severe finding through the pipeline, or with -sim.keepgoing all of them.
+func (s *testSearch) investigateFindings() {
+	s.t.Helper()
+	for _, f := range s.found.findings() {
+		if s.bugs != nil && (!s.options.KeepGoing || len(s.bugs) >= search.MaxBugs || s.host.Late()) {
+			return
+		}
+		if s.bugOf(f.Anomaly) == nil {
+			s.investigate(*f.world)
+		}
+	}
+}
+
+// bugOf returns the bug whose report is about a finding, or nil.
+func (s *testSearch) bugOf(finding plan.Anomaly) *bug {
+	if i := slices.IndexFunc(s.bugs, func(b *bug) bool { return samebug.Shows(b.Anomalies, finding) }); i >= 0 {
+		return s.bugs[i]
+	}
+	return nil
+}
+
+// findingsSoFar returns the end of a report: all findings, and what can be done about them.
+func (s *testSearch) findingsSoFar() report.List {
+	list := report.List{
+		Test: s.t.Name(), Worlds: s.sum.Worlds, Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing,
+	}
+	list.IsPartial = s.scenarios == nil || !s.scenarios.IsComplete()
+	for _, f := range s.found.findings() {
+		if b := s.bugOf(f.Anomaly); b != nil {
+			f.File = b.file
+		}
+		list.Findings = append(list.Findings, f.Listed)
+	}
+	return list
+}

@@ -1,0 +1,91 @@
+package pipeline
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/runner/accept"
+	"github.com/terrella-go/terrella/internal/world/faults"
+)
+
+// compareWithAccepted looks for the accepted file that covers a minimized failure with some cause. A world
+// can't always tell that by itself, as when a fault falls into the window just after an unrelated call.
+func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
+	at, smallest := Location{Cause: cause}, r.Smallest()
+	if p.AcceptsNothing || smallest.SpoilsProcess() || cause == nil {
+		return at
+	}
+	if r.Confirmation.replaced { // the run that found the failure may have had another bug than its replay
+		return at
+	}
+	first, found := samebug.Of(r.First.Failure), samebug.Of(smallest.Failure).With(cause)
+	for name, known := range accept.Failures(smallest) {
+		if known.Anomalies != nil { // the world has compared itself with such a file
+			continue
+		}
+		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
+		if samebug.Covers(known, found) && samebug.CoversSymptom(known, first) && r.trigger(cause) >= 0 {
+			return Location{Cause: cause, AcceptedBy: name}
+		}
+		if note := whyNotAccepted(name, known, first, found); note != "" {
+			at.notes = append(at.notes, outside.Lines(note))
+		}
+	}
+	return at
+}
+
+// whyNotAccepted says how a failure differs from that of an accepted file, if they have much in common.
+// The failure is given as it was first found, and as it was minimized.
+func whyNotAccepted(name string, known, first, found *samebug.Failure) string {
+	differs := func(how string, accepted, here any) string {
+		return fmt.Sprintf("The test accepts %s, which has %s.\n    accepted: %s\n    here:     %s\n"+
+			"If it is the same bug, accept the new file too.", name, how, accepted, here)
+	}
+	oneLine := func(f *samebug.Failure) string { return strings.Join(strings.Fields(f.Message), " ") }
+	symptom, cause := samebug.CoversSymptom(known, found), samebug.Covers(known, known.With(found.Cause))
+	switch {
+	case symptom && cause:
+		return fmt.Sprintf("Minimizing has led to the failure of %s, which the test accepts. But the world had "+
+			"first failed with other faults or another message, so it may have a second bug:\n    %.300s\n"+
+			"To see that run, add -sim.shrinktime=0.", name, oneLine(first))
+	case symptom && known.Cause.String() == found.Cause.String():
+		return differs("this symptom but other faults or sites", known.Cause.Details(), found.Cause.Details())
+	case symptom:
+		return differs("this symptom but another cause", known.Cause, found.Cause)
+	case cause:
+		return differs("this cause but another check or message",
+			fmt.Sprintf("%.300s", oneLine(known)), fmt.Sprintf("%.300s", oneLine(found)))
+	}
+	return ""
+}
+
+// beforeSlip checks that minimizing has not moved the fault of another bug into an accepted window. It runs
+// the triggering fault as it first was, without the others of its class. If that fails by another bug, it
+// returns that run and its cause.
+func (v *investigation) beforeSlip(r Result, accepted *plan.Cause) (*pool.Outcome, *plan.Cause) {
+	c, all := r.First.Case, r.start().Faults
+	trigger := all[r.trigger(accepted)]
+	c.Given = true
+	c.Faults = slices.DeleteFunc(slices.Clone(all), func(f faults.Fault) bool {
+		return f.String() != trigger.String() && !f.Spec().Setting && !slices.Contains(accepted.With, f.Class())
+	})
+	o := v.Host.Run(pool.Task{Case: c})
+	cause := v.causeOf(r, o)
+	if !samebug.Apart(v.want.With(cause), v.want.With(accepted)) {
+		return nil, nil
+	}
+	return o, cause
+}
+
+// withoutTrigger returns the case of the first run of an accepted failure, without its triggering fault.
+func (r *Result) withoutTrigger() plan.Case {
+	c, i := r.First.Case, r.trigger(r.Location.Cause)
+	c.Given = true
+	c.Faults = slices.Delete(slices.Clone(r.start().Faults), i, i+1)
+	return c
+}

@@ -1,0 +1,250 @@
+package runner
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/report"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/runner/accept"
+	"github.com/terrella-go/terrella/internal/search/sweep"
+	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/machine/withheld"
+)
+
+// A testSearch is the search of go test. It ends at the first new bug, unless -sim.keepgoing is set.
+type testSearch struct {
+	*Runner
+	pool *testPool
+	// own has the sources of the test's own worlds. Its saved failures go before them.
+	own   search.Sources
+	first plan.Case    // of the first seed
+	sweep *sweep.Sweep // nil unless it is among the sources
+
+	scenarios *sweep.Scenarios // nil if one seed is asked for
+	// found has the worlds with findings that fail the test, and known has the worlds with findings of its baseline.
+	found, known sightings
+	hasSevere    bool          // some finding is not minor
+	sinceSevere  time.Duration // the cost of the worlds since then
+
+	captured capturedVariables
+	recheck  *recheck
+	progress progress
+	sum      report.Sum
+	seeds    int           // worlds that are not of the sweep
+	escaped  bool          // any world has; see results.Outcome
+	last     search.World  // that has run
+	sample   *pool.Outcome // is repeated in another process at the end; it may be nil
+	// The reports wait until the search is over, since a test that has failed would fail all worlds to come.
+	bugs []*bug
+}
+
+// sweepWorlds is about how many worlds a sweep has at least. That is needed before it is known, to
+// decide where they run.
+const sweepWorlds = 100
+
+func (r *Runner) newSearch() *testSearch {
+	s := &testSearch{Runner: r, sum: newSum()}
+	seeds := &search.Seeds{Key: prng.Worlds(r.config.Seed, r.t.Name()), Count: r.config.Runs}
+	s.first, s.own = seeds.Case(0), search.Sources{seeds}
+	if r.options.Seed != nil {
+		s.first = plan.Case{Seed: *r.options.Seed}
+		s.own = search.Sources{search.One(s.first)}
+	}
+	if r.options.SweepOnly {
+		s.first.Given, s.own = true, nil
+	}
+	s.pool = &testPool{Runner: r, expected: s.own.Planned()}
+	if r.options.Sweep > 0 {
+		s.sweep = &sweep.Sweep{Seed: s.first.Seed, Faults: r.options.Sweep}
+		s.own = append(s.own, s.sweep)
+		s.pool.expected += sweepWorlds
+	}
+	if r.isOpenEnded() {
+		s.own = append(s.own, s.extraSeeds(seeds))
+	}
+	if r.options.Seed == nil || r.options.Sweep > 0 {
+		s.scenarios = s.newScenarios()
+		s.own = append(s.own, s.scenarios)
+	}
+	s.recheck = &recheck{branches: r.host.branches}
+	s.own = append(s.own, s.recheck)
+	return s
+}
+
+// isOpenEnded reports whether the test may go on after its first seeds.
+func (r *Runner) isOpenEnded() bool {
+	return r.config.More != nil && r.options.Seed == nil && !r.options.SweepOnly
+}
+
+// seeksPlanted reports whether the test passes if a world fails.
+func (s *testSearch) seeksPlanted() bool { return s.config.Planted && s.options.Seed == nil }
+
+func (s *testSearch) run() {
+	s.t.Helper()
+	began := time.Now()
+	warm := s.warmUp()
+	if !s.seeksPlanted() && !s.options.SweepOnly {
+		s.runSaved()
+	}
+	hasScenarios := s.useScenarios(warm)
+	if !s.options.SweepOnly && !hasScenarios {
+		s.pool.warm = warm
+	}
+	if s.isOpenEnded() && !hasScenarios {
+		s.watchCaptured()
+	}
+	s.pool.place(warm)
+	unreported := s.runOwn(warm)
+	s.host.closeSnapshots()
+	if summary := s.host.branches.Summary(); summary != "" && !s.isOfSuite() {
+		s.console.verbosef("%s", summary)
+	}
+
+	s.reportAccepted(&s.sum)
+	s.writeCoverage(&s.sum)
+	isUpdated := s.finishUpdate()
+	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
+		s.last, unreported = *s.found[0].world, true
+	}
+	switch last := s.last; {
+	case last.Divergence != "":
+		s.reportDivergence(last.Outcome)
+	case s.sum.Skipped == s.sum.Worlds:
+		s.t.Skipf("sim: %s: each world was skipped; the last one: %s", s.t.Name(), last.Skipped)
+	case s.seeksPlanted():
+		found := s.judgePlanted()
+		if found {
+			return
+		}
+	}
+	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds))
+	if unreported {
+		s.investigate(s.last)
+	} else if s.found != nil {
+		s.last = *s.found.findings()[0].world
+	}
+	s.investigateFindings()
+	s.writeTrace(s.last.Outcome)
+	s.reportBugs()
+	s.summarizeSuite()
+	s.writeOverview()
+	if !isUpdated {
+		s.reportIncomplete()
+	}
+	s.summarize(time.Since(began))
+	s.repeatElsewhere(s.sample)
+	s.reportUnreached()
+	s.reportGaps()
+	s.object()
+}
+
+// warmUp warms the process up with the first world, and returns that run or nil. A failure counts only once a second
+// run has confirmed it, but the user hears of it at once if the test's time may not last that long.
+func (s *testSearch) warmUp() *pool.Outcome {
+	began := time.Now()
+	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil, Cover: s.covers()}})
+	if warm == nil || warm.Failure == nil || s.seeksPlanted() || accept.Resembles(warm) {
+		return warm
+	}
+	ownWorld := warm.Serial == nil // a test with scenarios warms up with another world than that of the seed
+	if ownWorld && s.host.lateFor(time.Since(began)) {
+		s.console.unconfirmed(warm)
+	}
+	return warm
+}
+
+// runOwn runs the test's own worlds. It reports whether the last one has a failure that is still to be
+// investigated. Warm is the run that has warmed the process up, or nil.
+func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
+	s.t.Helper()
+	p := &s.progress
+	p.t, p.began = s.t, time.Now()
+	p.afterwards = "to go on with other worlds:\n" + report.FuzzCommand(s.t.Name())
+	if s.updatesBaseline() {
+		p.print = s.console.print
+		p.afterwards = "the baseline has the findings so far, and may lack others. To complete it:\n" +
+			report.UpdateCommand(s.t.Name())
+	}
+	p.planned.Store(int64(s.own.Planned()))
+	p.start()
+	defer func() { p.stop() }() // also if the test ends in the middle
+
+	for w := range s.own.Worlds(s.pool) {
+		s.last = w
+		if w.Said != "" && (testing.Verbose() || w.Failure != nil) {
+			io.WriteString(s.t.Output(), withheld.WithoutRepeats(w.Said))
+		}
+		if w.Divergence != "" {
+			return false
+		}
+		s.count(w)
+		s.writeHashes(w.Outcome)
+		s.noteKnown(w)
+		doubtful := accept.Resembles(w.Outcome)
+		if w.Failure == nil || !doubtful && s.collects(w) {
+			if w.Failure != nil {
+				s.collect(w)
+			}
+			if s.hasSeenEnough(w) {
+				return false
+			}
+			continue
+		}
+		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
+			s.console.Confirmed(w.Outcome)
+		}
+		if s.seeksPlanted() || w.SpoilsProcess() || s.t.Failed() || !s.options.KeepGoing && !doubtful {
+			return true
+		}
+		p.stop()
+		goOn := s.triage(w)
+		if !goOn {
+			return false
+		}
+		p.start()
+	}
+	return false
+}
+
+// count adds one of the test's own worlds to the sums.
+func (s *testSearch) count(w search.World) {
+	if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds) {
+		s.sample = w.Outcome
+	}
+	s.sum.Add(w.Outcome)
+	s.escaped = s.escaped || w.Escaped
+	if w.Serial != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
+		s.scenarios.List = w.Serial.Scenarios
+	}
+	if w.Source != search.Source(s.sweep) && w.Source != search.Source(s.scenarios) {
+		s.seeds++
+	}
+	s.progress.ran.Add(1)
+	s.progress.planned.Store(int64(s.own.Planned()))
+}
+
+// judgePlanted reports whether the last world has failed by the planted bug. If none has failed, it ends
+// the test.
+func (s *testSearch) judgePlanted() (found bool) {
+	s.t.Helper()
+	switch f := s.last.Failure; {
+	case f == nil:
+		s.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose "+
+			"(Config.Planted), and the worlds do not find it", s.t.Name(), s.sum.Worlds)
+	case f.Expected(s.config.Expect):
+		s.console.verbosef("the planted bug is found at seed %#x (%s): %s",
+			s.last.Case.Seed, s.last.Position(), report.Title(f))
+		return true
+	case !f.Refused():
+		fmt.Fprintf(s.t.Output(), "sim: %s: a world fails, but not by the planted bug: "+
+			"Config.Expect is %#q, which does not match %#q\n", s.t.Name(), s.config.Expect, report.Title(f))
+	}
+	return false
+}

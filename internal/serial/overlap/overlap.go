@@ -1,0 +1,58 @@
+// Package overlap takes one world through an existing test, and lets two of its HTTP requests overlap.
+//
+// The world sees each request at its outermost handler, so it does not matter whether the test uses a socket or a
+// recorder (watch.go). A survey only notes the requests (survey.go). In any other world the test stands still before one
+// of them, and two clients then send the world's pair to the same handlers (clients.go).
+package overlap
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/scenario"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/sim"
+)
+
+// patience is how long a client waits for its response.
+const patience = time.Minute
+
+// Run is the function of a world.
+func Run(w *sim.World, suite control.Suite[*sim.Node]) {
+	watch := newWatcher(w, suite)
+	exited := suite.Start(func(script *serial.Script) {
+		kernel.WatchRequests(watch.serve)
+		if script != nil {
+			watch.survey = newSurvey(w, suite, script)
+		}
+	})
+	for {
+		select {
+		case <-exited:
+			if watch.survey == nil {
+				suite.LeaveOut("its process has ended too early")
+			}
+			return
+		case read := <-watch.readings:
+			read()
+		case first := <-watch.stopped:
+			scenario.RunPair(w, suite, first.step, scenario.Test{
+				Clients: &clients{watcher: watch, first: first}, Duration: patience, Recovery: patience,
+				Storm: stormFor(w, first.node),
+			})
+			return
+		}
+	}
+}
+
+// stormFor returns a storm that can let one request overtake another, or let one write fail.
+func stormFor(w *sim.World, handler *sim.Node) sim.Storm {
+	nodes := control.OfWorld(w).Serial().Targets()
+	if !slices.Contains(nodes, handler) {
+		nodes = append(nodes, handler)
+	}
+	return sim.Storm{Nodes: nodes, Kinds: []string{"stall", faults.Hold, "reset-conns", "disk-full"}}
+}

@@ -1,0 +1,266 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/trace"
+)
+
+// A check records the history of a world that is no reference. It asks the judge only how long to wait, and
+// for the verdict in the end.
+type check struct {
+	*run
+	history serial.History
+	healed  time.Time
+	// wasRight says that the data was right when the final request was sent.
+	wasRight bool
+	latest   serial.Reading
+}
+
+// judge fails the world unless its data ends up as in a serial order.
+func (c *check) judge() {
+	c.healed = time.Now()
+	if c.history.Scenario.IsBurst() {
+		c.judgeBurst()
+		return
+	}
+	if c.repeat(func() bool { return c.looksRight(serial.AfterSteps) }) {
+		c.inside.NoteRecovery(time.Since(c.healed), false)
+		c.wasRight = true
+	} else if names := c.madeOnDemand(); names != nil { // the world fails unless the final request makes it
+		c.warn("after some faults, only the next request writes " + strings.Join(names, ", "))
+	} else {
+		c.waitLonger(serial.Extended, serial.AfterMinutes)
+		return
+	}
+	if !c.sendFinals() {
+		return
+	}
+	time.Sleep(c.settle)
+	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
+		c.passAll(withRounds(fewSkips, c.history.Scenario.Steps, 2), brief) // a duplicate may follow
+		if c.looksRight(serial.AfterHours) {
+			c.history.Readings = []serial.Reading{c.latest}
+			c.report(c.verdict())
+			return
+		}
+	} else { // its references have these rounds too, and more rows may become due in them
+		c.passAll(withRounds(nil, c.history.Scenario.Steps, 2), brief)
+	}
+	c.waitLonger(serial.Both, serial.AfterHours)
+}
+
+// A readingQuestion is one like [serial.Spec.Agrees].
+type readingQuestion func(*serial.Spec, serial.History, serial.Reading) (bool, []serial.Script)
+
+// read reads the stores. It sends the GET requests only once isRight holds for the stored data, because one might
+// make the program repair that. It reports whether isRight holds in the end.
+func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
+	c.outlastFaults()
+	c.latest = serial.Reading{Stage: at, At: time.Now()}
+	c.latest.Changes, c.latest.Err = c.readChanges()
+	if c.history.Earliest == nil {
+		c.history.Earliest = slices.Clone(c.latest.Changes)
+	}
+	holds := func() bool {
+		return ask(c.run, func(s *serial.Spec) (bool, []serial.Script) { return isRight(s, c.history, c.latest) })
+	}
+	if c.latest.Err != nil || !holds() {
+		return false
+	}
+	if at == serial.AfterFinal && c.history.Scenario.Stored { // the last stage will tell, when caches have expired
+		return true
+	}
+	results := c.readResults()
+	c.latest.Changes = append(c.latest.Changes, results...)
+	return results == nil || holds()
+}
+
+func (c *check) looksRight(at serial.Stage) bool { return c.read(at, (*serial.Spec).Agrees) }
+
+func (c *check) madeOnDemand() []string {
+	if c.latest.Err != nil {
+		return nil
+	}
+	return ask(c.run, func(s *serial.Spec) ([]string, []serial.Script) { return s.MadeOnDemand(c.history, c.latest) })
+}
+
+func (c *check) verdict() serial.Verdict {
+	c.history.Interruptions = c.inside.Interruptions()
+	return ask(c.run, func(s *serial.Spec) (serial.Verdict, []serial.Script) { return s.Judge(c.history) })
+}
+
+// waitLonger gives a system whose data looks wrong hours to put that right. Meanwhile, its data is
+// compared with the data of the stage meanwhile.
+func (c *check) waitLonger(ending serial.Ending, meanwhile serial.Stage) {
+	h := &c.history
+	h.Ending = ending
+	c.latest.Stage = meanwhile
+	h.Readings = []serial.Reading{c.latest}
+	record := func(at serial.Stage) {
+		c.read(at, func(s *serial.Spec, h serial.History, r serial.Reading) (bool, []serial.Script) {
+			if !h.Scenario.Stored {
+				return true, nil
+			}
+			return s.IsRight(h, r)
+		})
+		h.Readings = append(h.Readings, c.latest)
+	}
+	for _, d := range withRounds(manySkips, h.Scenario.Steps, 2) {
+		c.passExtended(d)
+		record(meanwhile)
+	}
+	record(serial.AfterHours)
+	c.inside.StopWatching()
+	if c.latest.Err != nil {
+		c.failToRecover(time.Since(c.healed), c.latest.Err.Error())
+		return
+	}
+	v := c.verdict()
+	if call := v.Unfinished; call != nil && c.retryInTheEnd(*call) {
+		v = c.verdict()
+	}
+	if v.NeedsResults {
+		c.history.Results = c.readResults()
+		v = c.verdict()
+	}
+	if !v.Repaired.IsZero() {
+		c.inside.NoteRecovery(v.Repaired.Sub(c.healed), true)
+	}
+	c.report(v)
+}
+
+// retryInTheEnd sends a failed call again, and reports whether the history has got that retry.
+func (c *check) retryInTheEnd(failed serial.Call) bool {
+	const tries = 3 // a server may first have to notice its dead connections
+	c.inside.Mark(faults.Retrying)
+	retry := new(serial.Retry)
+	for range tries {
+		retry.Call = c.call(c.history.Scenario, 0, failed.Input, failed.Step)
+		time.Sleep(c.settle)
+		if !retry.Call.Outcome.IsOpen() {
+			break
+		}
+	}
+	stored, err := c.readChanges()
+	if err != nil {
+		return false
+	}
+	retry.Changes = append(stored, c.readResults()...)
+	c.history.Retry = retry
+	return true
+}
+
+// judgeBurst fails the world if a burst has exceeded a limit, or has stopped the system.
+func (c *check) judgeBurst() {
+	burst, sc := c.history.Calls, c.history.Scenario
+	c.inside.StopWatching()
+	v := ask(c.run, func(s *serial.Spec) (serial.Verdict, []serial.Script) { return s.JudgeBurst(c.history) })
+	if v.Findings != nil {
+		c.inside.Report(v, "")
+		return
+	}
+	c.history.Calls = nil
+	if !sc.Works || !c.sendFinal(sc.Finals[0], serial.Conflict) || c.inside.Faults() > 0 {
+		return
+	}
+	final := c.history.Calls[len(c.history.Calls)-1]
+	if stuck := serial.Stuck(burst, final.Done.Sub(final.Sent)); stuck != nil {
+		first := stuck[0]
+		control.OfWorld(c.world).FailProperty(results.NoRecovery, fmt.Sprintf(
+			"when %d clients send %s at once, %d of them get nothing done for %s, as if they waited for each other: %s",
+			len(burst), c.Actions[first.Action].Name, len(stuck), source.Span(first.Done.Sub(first.Sent)), first.Text,
+		), trace.Problem{})
+	}
+}
+
+// sendFinals shows that the system still takes requests. It reports whether it does.
+func (c *check) sendFinals() bool {
+	c.inside.StopWatching()
+	for i, final := range c.history.Scenario.Finals {
+		usual := ask(c.run, func(s *serial.Spec) (serial.Outcome, []serial.Script) { return s.FinalOutcome(c.history, i) })
+		if i > 0 {
+			time.Sleep(c.settle)
+		}
+		if !c.sendFinal(final, usual) {
+			return false
+		}
+	}
+	return true
+}
+
+// sendFinal sends one final request until it has its usual outcome; see [serial.Spec.FinalOutcome].
+func (c *check) sendFinal(final serial.Input, usual serial.Outcome) bool {
+	sc := c.history.Scenario
+	c.inside.Mark(faults.Resuming)
+	var last serial.Call
+	attempt := func() (works bool) {
+		last = c.call(sc, 0, final, len(sc.Steps))
+		c.history.Calls = append(c.history.Calls, last)
+		if last.Outcome == serial.Unknown && usual == serial.Accepted {
+			usual = serial.Conflict // it may have worked, and then the next attempt may be refused
+		}
+		definite := last.Outcome != serial.Unknown && last.Outcome != serial.Unsent || last.Unlike && sc.IsBurst()
+		return last.Outcome == serial.Accepted || last.LoggedOut || usual == serial.Unknown ||
+			usual == serial.Conflict && definite
+	}
+	if c.repeat(attempt) {
+		if last.LoggedOut && usual == serial.Accepted {
+			c.warn("some faults end the client's login, " +
+				"so the final request and the GET requests have shown nothing after those")
+		}
+		return true
+	}
+	failed, at := last, time.Since(c.healed)
+	for _, d := range manySkips { // a lock of a process that has died may expire
+		c.passExtended(d)
+		works := attempt()
+		if last.LoggedOut {
+			break
+		}
+		if works {
+			c.inside.NoteRecovery(time.Since(c.healed), true)
+			return true
+		}
+		failed, at = last, time.Since(c.healed)
+	}
+	what := fmt.Sprintf("a final %s still fails: %s", c.Actions[failed.Action].Name, failed.Text)
+	if sc.IsBurst() {
+		what += fmt.Sprintf("\nBefore that, %d clients sent it at once.", sc.Steps[0].Copies)
+	}
+	c.failToRecover(at, what)
+	return false
+}
+
+func (c *check) failToRecover(waited time.Duration, what string) {
+	message := fmt.Sprintf("%v after healing, %s", waited.Round(time.Second), what)
+	control.OfWorld(c.world).FailProperty(results.NoRecovery, message, trace.Problem{})
+}
+
+func (c *check) warn(sentence string) {
+	c.inside.Report(serial.Verdict{Warnings: []string{sentence}}, "")
+}
+
+func (c *check) report(v serial.Verdict) {
+	waited := c.latest.At.Sub(c.healed)
+	text := fmt.Sprintf("The data was last checked %v after the faults ended", waited.Round(time.Second))
+	if skipped := c.skipped - serial.Skipped(c.history.Scenario.Steps); skipped > 0 {
+		ran := (waited - skipped).Round(time.Second)
+		text += fmt.Sprintf(".\nThe system ran for %v of that time, and was paused otherwise", ran)
+	}
+	if v.Findings != nil && !v.Findings[0].Seen.IsZero() {
+		text = fmt.Sprintf("That was still so %v after the faults ended", v.Findings[0].Seen.Sub(c.healed).Round(time.Second))
+	}
+	if c.wasRight && !v.DataIsRight() {
+		text += ".\nThe data was right until the final request, so that request or later work has gone wrong"
+	}
+	c.inside.Report(v, text+".")
+}

@@ -1,0 +1,113 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/sim"
+)
+
+// Stores are all of a world's that can be read.
+type Stores struct {
+	inside  control.Serial[*sim.Node]
+	ignored []string
+	// primaries has the servers that have been read.
+	primaries map[string]bool
+}
+
+// NewStores returns the world's readable stores, except for the servers in ignored.
+func NewStores(inside control.Serial[*sim.Node], ignored []string) *Stores {
+	return &Stores{inside: inside, ignored: ignored, primaries: make(map[string]bool)}
+}
+
+// eachServer calls f for the nodes of each server, until one of them works and is no standby. It passes over
+// a server that has always been the replica of another.
+func (s *Stores) eachServer(f func(server string, store control.Store) error) error {
+	all := s.inside.Stores()
+	for _, server := range slices.Sorted(maps.Keys(all)) {
+		if slices.Contains(s.ignored, server) {
+			continue
+		}
+		var failed error
+		if s.primaries[server] {
+			failed = errors.New("all of its nodes are standbys")
+		}
+		for _, store := range all[server] {
+			err := f(server, store)
+			if !errors.Is(err, control.ErrStandby) {
+				failed = err
+			}
+			if err == nil {
+				s.primaries[server] = true
+				break
+			}
+		}
+		if failed != nil {
+			return fmt.Errorf("the data of %s can't be read: %w", server, failed)
+		}
+	}
+	return nil
+}
+
+// Offsets gives each sequence a range of its own, such as that from 10601 on. An id is then as
+// unmistakable as a UUID, wherever the program copies it.
+func Offsets(variation int) (next func() int) {
+	const first, perSequence, perVariation = 10_000, 600, 200
+	offset := first + perVariation*variation
+	return func() int {
+		offset += perSequence
+		return offset
+	}
+}
+
+// Prepare gets each store ready that needs it; see [control.Preparer].
+func (s *Stores) Prepare(offset func() int) error {
+	return s.eachServer(func(_ string, store control.Store) error {
+		if p, ok := store.(control.Preparer); ok {
+			return p.Prepare(offset)
+		}
+		return nil
+	})
+}
+
+// Track tells the stores that only changes matter from the next reading on; see [control.Tracker]. A server with standbys
+// is always read in full, since another of its nodes may take over.
+func (s *Stores) Track() {
+	for _, stores := range s.inside.Stores() {
+		if t, ok := stores[0].(control.Tracker); ok && len(stores) == 1 {
+			t.Track()
+		}
+	}
+}
+
+// Disconnect closes the connections that the stores keep; see [control.Disconnecter].
+func (s *Stores) Disconnect() {
+	all := s.inside.Stores()
+	for _, server := range slices.Sorted(maps.Keys(all)) {
+		for _, store := range all[server] {
+			if d, ok := store.(control.Disconnecter); ok {
+				d.Disconnect()
+			}
+		}
+	}
+}
+
+// Read returns the tables of all stores.
+func (s *Stores) Read() (all state.State, _ error) {
+	err := s.eachServer(func(server string, store control.Store) error {
+		tables, err := store.Read()
+		if err != nil {
+			return err
+		}
+		for _, t := range tables {
+			t.Server = server
+		}
+		all = append(all, tables...)
+		return nil
+	})
+	return all, err
+}

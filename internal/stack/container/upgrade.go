@@ -1,0 +1,65 @@
+package container
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/build/reexec/link"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/node"
+)
+
+// CurrentSteps returns a copy of what the container runs.
+func (c *Container) CurrentSteps() (steps []control.Step) {
+	c.locked(func() { steps = slices.Clone(c.Steps) })
+	return steps
+}
+
+// ReplaceSteps stops the container, and starts it with other steps. One that is down gets them when it is back.
+func (c *Container) ReplaceSteps(steps []control.Step) {
+	n := c.node
+	c.runtime.linkSteps(steps)
+	c.locked(func() { c.Steps, c.renew = steps, c.Composed })
+	wasDown := n.State() == node.Crashed
+	if !wasDown {
+		n.Stop()
+	}
+	c.locked(func() { c.finished, c.succeeded = false, false })
+	if !wasDown && !n.IsHeldDown() && !n.Running() { // a fault that has ended meanwhile may have started it
+		n.Restart()
+	}
+}
+
+// SetBoot has the container's later processes run a function.
+func (c *Container) SetBoot(boot func(context.Context) error) {
+	c.locked(func() { c.Steps = []control.Step{{Args: c.launched.Args, Func: boot}} })
+}
+
+// Version returns what upgrades machines to a program, for a storm or a plan. It leaves those alone that run other
+// packages. It returns nil if the name is no path of a program.
+func (r *Runtime) Version(name string) (upgrade func(machine string)) {
+	if !strings.Contains(name, "/") && !strings.HasPrefix(name, ".") {
+		return nil
+	}
+	version := r.Link(control.Program{Path: name})
+	return func(machine string) {
+		c := Of(r.Nodes.Named(machine))
+		if c == nil {
+			return
+		}
+		steps, changed := c.CurrentSteps(), false
+		for i, s := range steps {
+			steps[i] = s.WithPrograms(func(p control.Program) control.Program {
+				if now := link.Find(r.build(p)); changed || version == nil || now == nil || now.Package != version.Package {
+					return p
+				}
+				changed = true
+				return control.Program{Path: name}
+			})
+		}
+		if changed {
+			c.ReplaceSteps(steps)
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package control
+
+import (
+	"errors"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/faults"
+)
+
+// A Store keeps data that workload.Serial compares. Only the test's function uses it.
+type Store interface {
+	// Read returns all committed data, and changes none.
+	Read() (state.State, error)
+}
+
+// A Preparer is a store that has something to do before the requests.
+type Preparer interface {
+	// Prepare is called once. A database moves each sequence ahead by the next offset,
+	// so that generated ids differ from table to table and from run to run.
+	Prepare(offset func() int) error
+}
+
+// A Tracker is a store that can leave out the rows of large tables that nothing touches; see state.Table.Revealed.
+type Tracker interface {
+	// Track is called once, before the reading from which changes count.
+	Track()
+}
+
+// A Disconnecter is a store that keeps its connections from one reading to the next, until it is told to close them.
+type Disconnecter interface{ Disconnect() }
+
+// ErrStandby is the error of a store that only has a copy of another node's data.
+var ErrStandby = errors.New("it is a standby")
+
+// A Storage says how the data of a node is read.
+type Storage struct {
+	// Open is given the *sim.Node. It is nil if the data can't be read.
+	Open func(node any, inImage bool) Store
+	// Server is the name that the node has in common with its standbys, or "".
+	Server string
+	// Transactional says that nothing changes on the node unless it syncs a file.
+	Transactional bool
+	// Outside says that the node stands for somebody else's service.
+	Outside bool
+	// API is nil unless that service speaks HTTP.
+	API OutsideAPI
+	// Mail is nil unless the node accepts mail. It returns each message so far, as the texts of its parts.
+	Mail func() [][]string
+}
+
+// An OutsideAPI is the fake of a service that speaks HTTP.
+type OutsideAPI interface {
+	// BeginFault makes it fail the next times requests, or all of them if times is 0, until end is called.
+	BeginFault(kind string, times int) (end func())
+	// Usage returns what programs have asked of it.
+	Usage() APIUsage
+}
+
+// An APIUsage says what programs have asked of an outside API.
+type APIUsage struct {
+	IsCalled bool
+	// AssumedReads are the routes whose requests only a convention has kept out of the comparison.
+	AssumedReads []string
+	// EmptyResponses are the routes for which it has had neither a sample nor a handler.
+	EmptyResponses []string
+	// LoginURL is one that only a login provider would serve, or "".
+	LoginURL string
+}
+
+// Serial is what a world offers to workload.Serial. N is always *sim.Node.
+type Serial[N any] interface {
+	// Begin returns the variation of a reference, or 0, and how long the work of a request may take.
+	Begin(serial.Workload) (variation int, settle time.Duration)
+	// Setup and Plan say what the world is to do. It has a script if it is a reference, and otherwise a scenario. Each is
+	// called as late as possible, because worlds can share a snapshot for as long as they have not asked.
+	Setup() []int
+	Plan() (*serial.Scenario, *serial.Script)
+	// Consult asks what the program does without faults. If references are missing for that,
+	// Consult does not return, and the world starts again once they have run.
+	Consult(question func(*serial.Spec) (missing []serial.Script))
+	// Deliver hands over the result of a script.
+	Deliver(*serial.Reference)
+
+	// Stores returns those that can be read, by server. A server with standbys has one for each node.
+	Stores() map[string][]Store
+	// Unread returns noun phrases for the other places that may have data.
+	Unread() []string
+	// Warnings returns sentences about the calls to outside services that are not compared.
+	Warnings() []string
+
+	// Aliases returns what stands for each address of a node, and for the name of each replica.
+	Aliases() map[string]string
+
+	// Targets returns the nodes of a storm that the test has not limited.
+	Targets() []N
+	// Mark tells sweeps and reports how far the scenario has come.
+	Mark(faults.Phase)
+	// Watch is called after healing. Until StopWatching, a plan may have further faults, and a sweep can plan them.
+	Watch()
+	StopWatching()
+	// Interruptions returns serial.History.Interruptions.
+	Interruptions() int
+	// Faults returns how many have begun.
+	Faults() int
+	// HasHold reports whether the plan holds a goroutine at a lock.
+	HasHold() bool
+	// Lasting returns a function that reports whether any of the present faults still lasts.
+	Lasting() func() bool
+	// CanSkip reports whether the world may last long enough for a skip.
+	CanSkip(time.Duration) bool
+	// Skip lets time pass while all nodes and the network are paused. If a process of a node that may exit ends soon
+	// afterwards, it starts again.
+	Skip(d time.Duration, mayExit func(node string) bool)
+	// ExitsAfterSkips says for each such node how long the world had lasted at its first exit.
+	ExitsAfterSkips() map[string]time.Duration
+	// Stagger keeps the timers of replicas from firing together.
+	Stagger()
+	// Steps returns how many the world has taken.
+	Steps() uint64
+
+	// Report fails the world by the first finding that the test does not accept.
+	Report(v serial.Verdict, waited string)
+	// NoteRecovery says how long after healing the data became right.
+	NoteRecovery(took time.Duration, late bool)
+}

@@ -1,0 +1,67 @@
+package faults
+
+import (
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+)
+
+// A request for a store in its own process holds that store's lock at each of its calls, so no stall lets another
+// request in between. A hold before it takes the lock does.
+
+// requestLocks notes where the first request of a scenario uses locks, channels and atomic values.
+type requestLocks struct {
+	visits map[string]int // by function, as holds count them
+	all    []requestLock
+}
+
+// A requestLock is the first scheduling point that one line of the program has reached.
+type requestLock struct {
+	lockSite
+	path  *site.Path
+	node  string
+	visit lockVisit
+}
+
+// notesRequestLocks is called with the lock of the sites held.
+func (in *Injector) notesRequestLocks() bool {
+	return in.requestLocks != nil && in.survey.phase <= Requesting
+}
+
+func (in *Injector) noteRequestLock(node string, v kernel.Visit, stack *site.Stack, path *site.Path) {
+	s, now := in.requestLocks, in.now()
+	s.visits[stack.Funcs[0]]++
+	isKnown := func(other requestLock) bool { return other.path.Key == path.Key }
+	isSwept := in.survey.stormOf(node, now) != nil && !slices.Contains(in.Outsiders, node)
+	isOfRequest := in.survey.phase == Requesting && path.Key != "" && isSwept
+	if !isOfRequest || len(s.all) == maxLockSites || slices.ContainsFunc(s.all, isKnown) {
+		return
+	}
+	s.all = append(s.all, requestLock{
+		lockSite: lockSite{lockSiteID: lockSiteID{stack, v.Operation}}, path: path, node: node,
+		visit: lockVisit{s.visits[stack.Funcs[0]], v.Goroutine, now},
+	})
+}
+
+// requestHolds returns a hold for each line of the nodes that make some calls, unless a stall of one of those covers it.
+func (in *Injector) requestHolds(calls []*surveyedCall) (list []RequestFault) {
+	if in.requestLocks == nil || in.survey.hasJob || !in.feeds[0].storms[0].uses(Hold) {
+		return nil
+	}
+	for _, at := range in.requestLocks.all {
+		onNode := func(c *surveyedCall) bool { return c.Node == at.node }
+		onLine := func(c *surveyedCall) bool { return onNode(c) && c.Kind == site.Request && c.path.Key == at.path.Key }
+		if !slices.ContainsFunc(calls, onNode) || slices.ContainsFunc(calls, onLine) {
+			continue
+		}
+		usesServer := func(c *surveyedCall) bool { return onNode(c) && c.site.swept && c.storm.storm.isServer(c.peer) }
+		f := at.holds([]lockVisit{at.visit}, kernel.LongestHold)[0]
+		f.Inject, f.Effect = 1, Stalled
+		list = append(list, RequestFault{
+			SweptFault: f, Site: at.site(), Key: hash(Hold + at.path.Key), Awaited: true,
+			Embedded: in.survey.writers[at.node] || !slices.ContainsFunc(in.survey.calls, usesServer),
+		})
+	}
+	return list
+}
