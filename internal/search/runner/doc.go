@@ -15,16 +15,11 @@
 //   - pipeline: the stages from a failing world to its file and its report
 //   - branches: worlds that continue from snapshots
 //   - accept: the failure files that a test accepts
-//   - shrink: the search for a smaller failure
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, the call sites of its fault, and its twin
-//   - watched: the instrumented binary for that search
-//   - trial: whether a kept failure still occurs
 //   - catalogue: the checks in the source
 //   - races: what the race detector has found
 //   - changed: the requests whose code has changed since a git revision
-//   - overview: the page with the requests and findings of a test
-//   - report: the texts
 //
 // # Where worlds run
 //
