@@ -217,7 +217,7 @@ var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(build/(toolchain|reexec)|r
 // integrates matches the directories of the main module that belong to the tier of that name. They have no steps of
 // their own, because one go command keeps the cores busier than several.
 var integrates = regexp.MustCompile(
-	`^(cmd|examples|sim/(services|compose|workload)|internal/(bugs|campaign|ci/(conform|measure)))(/|$)`)
+	`^(cmd|examples|sim/(services|compose|workload)|internal/(bugs|search/campaign|ci/(conform|measure)))(/|$)`)
 
 // testFlags returns the arguments of go test. The time is for machines that are slow, or busy.
 func testFlags() []string {
