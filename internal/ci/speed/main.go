@@ -61,7 +61,7 @@ var measurements = []measurement{
 		{"two-builds-ms", "first world after an edit with plain `go test`, real time", milliseconds},
 		{"two-builds/plain", "first world after an edit with plain `go test`, compared with a test without worlds",
 			ratio},
-	}, run: benchmark("internal/build/reexec", "Start", 11), guarded: "two-builds/plain", rounds: 1},
+	}, run: benchmark(reexec, "Start", 11), guarded: "two-builds/plain", rounds: 1},
 	{rows: []row{{"x-loopback", "HTTP request, CPU time compared with real loopback", ratio}},
 		run: benchmark("sim", "FirstProgram/default", 200), guarded: "x-loopback", rounds: 5},
 	{rows: []row{{"x-loopback", "gRPC call, CPU time compared with real loopback", ratio}},
@@ -179,13 +179,16 @@ func measure(chosen []measurement, name string) error {
 	return nil
 }
 
+// reexec is a pattern that finds that package in whichever directory an earlier commit has it.
+const reexec = "internal/...reexec"
+
 // benchmark returns what runs a benchmark of a directory so many times. Each tree has its own toolchain, which only
 // its own command can make.
 func benchmark(dir, name string, times int) func(string) (map[string]float64, error) {
 	return func(tree string) (map[string]float64, error) {
 		args := []string{"test", "./" + dir, "-vet=off", "-run=^$",
 			"-bench=^Benchmark" + name + "$", fmt.Sprintf("-benchtime=%dx", times)}
-		if dir != "internal/build/reexec" { // that compares the toolchains, so it has to find the user's
+		if dir != reexec { // that compares the toolchains, so it has to find the user's
 			args = append([]string{"run", "./cmd/terrella"}, args...)
 		}
 		cmd := exec.Command("go", args...)
