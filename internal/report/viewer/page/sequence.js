@@ -29,7 +29,6 @@ export class SequenceView {
    */
   constructor(story, place, explore, copy) {
     this.explore = explore;
-    this.story = story;
     /** @type {Trail} */
     this.trail = { value: "", summary: "", steps: [] };
     /** The trail that the page came with. @type {Trail|undefined} */
@@ -91,9 +90,8 @@ export class SequenceView {
     if (missing) this.detail.append(el("p", {}, "The compared paths have this step. This one does not."));
     if (s.related) this.detail.append(el("p", {}, "This step does not carry the value."));
     if (s.place) {
-      const code = this.story?.lines?.find((l) => l.where === s.place)?.code;
       const title = missing ? "The line that usually does it" : s.answer ? "The line that asked" : "Source";
-      this.detail.append(el("h3", {}, title), el("pre", { class: "source" }, s.place + (code ? "\n" + code : "")));
+      this.detail.append(el("h3", {}, title), el("pre", { class: "source" }, s.place));
     }
     this.fields(s.reply ? "Request" : "Contents", s.fields);
     this.fields("Answer", s.reply);
