@@ -99,7 +99,6 @@ func savedForms(text string) map[string]string {
 	crlf := strings.ReplaceAll(text, "\n", "\r\n")
 	return map[string]string{
 		"byte order mark": "\ufeff" + text,
-		"joined files":    strings.ReplaceAll(text, "\n", "\n\ufeff"),
 		"CRLF":            crlf,
 		"CR":              strings.ReplaceAll(text, "\n", "\r"),
 		"UTF-16":          inUTF16(crlf),

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/terrella-go/terrella/reflect"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/campaign"
@@ -112,7 +113,7 @@ func TestCampaignsOfReleases(t *testing.T) {
 			want := results.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69,
 				At: 2 * time.Second, Site: plan.Site{Func: "a.check", File: "a.go", Line: 7}}
 			a := failures[0].Answer
-			if *a.Failure != want || a.Steps != 70 || a.Elapsed != 3*time.Second ||
+			if !reflect.DeepEqual(*a.Failure, want) || a.Steps != 70 || a.Elapsed != 3*time.Second ||
 				a.Schedule != 0xaa || a.Events != 0xbb {
 				t.Errorf("%+v with %+v; want %+v", a, a.Failure, want)
 			}

@@ -201,7 +201,7 @@ func TestEventuallyStillFailsAfterAnOutage(t *testing.T) {
 	needRedis(t)
 	for want, check := range map[string]func() error{
 		"1s: no":           func() error { return errors.New("no") },
-		"has not returned": func() error { select {} },
+		"still not returned": func() error { select {} },
 	} {
 		sim.Config{Runs: 1, Planted: true, Expect: want}.Test(t, func(w *sim.World) {
 			services.Redis(w, "db", services.Platform("elasticache"))

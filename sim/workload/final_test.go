@@ -93,7 +93,7 @@ func worldOfReads(system func(*store) loads, kind string, fails func(*conn) erro
 func TestReadThatNeverSucceeds(t *testing.T) {
 	for _, read := range reads {
 		t.Run(read.name+"/"+read.kind, func(t *testing.T) {
-			want := "^no recovery: no " + read.kind + ` has succeeded .*"busy", and the most common error .*: no SELCT$`
+			want := "^no recovery: no " + read.kind + ` succeeded .*"busy", and the most common error .*: no SELCT$`
 			c := sim.Config{Runs: 1, Planted: true, Expect: want}
 			c.Test(t, worldOfReads(read.system, read.kind, func(c *conn) error {
 				if c.s.w.Elapsed() > 100*time.Second {
@@ -108,7 +108,7 @@ func TestReadThatNeverSucceeds(t *testing.T) {
 func TestReadThatFailsThroughOneServer(t *testing.T) {
 	for _, read := range reads {
 		t.Run(read.name+"/"+read.kind, func(t *testing.T) {
-			want := "^no recovery: .* a final " + read.kind + " through b still fails, .*: the index is damaged$"
+			want := "^no recovery: a final " + read.kind + " through b still fails .*: the index is damaged$"
 			c := sim.Config{Runs: 1, Planted: true, Expect: want}
 			c.Test(t, worldOfReads(read.system, read.kind, func(c *conn) error {
 				return errorIf(c.server == "b", errors.New("the index is damaged"))
@@ -141,7 +141,7 @@ func TestWritesEverywhere(t *testing.T) {
 			continue
 		}
 		t.Run(change.name+"/"+change.kind+"/for good", func(t *testing.T) {
-			want := "^no recovery: .* a final " + change.kind + ".* through b still fails, .*read-only$"
+			want := "^no recovery: a final " + change.kind + ".* through b still fails .*read-only$"
 			sim.Config{Runs: 1, Planted: true, Expect: want}.Test(t, world(change.system, 3, refuses(24*time.Hour)))
 		})
 	}
@@ -161,7 +161,7 @@ func TestServerThatStopsTakingWrites(t *testing.T) {
 	}
 	const turn = 3 * time.Second
 	t.Run("for good", func(t *testing.T) {
-		config := sim.Config{Planted: true, Expect: "^no recovery: .* a final write through b still fails, .*read-only$"}
+		config := sim.Config{Planted: true, Expect: "^no recovery: a final write through b still fails .*read-only$"}
 		config.Test(t, world(func(server string, at time.Duration) bool { return server == "b" && at > turn }))
 	})
 	for name, refuses := range map[string]func(string, time.Duration) bool{
@@ -192,7 +192,7 @@ func TestServerThatStopsAcceptingARequest(t *testing.T) {
 	}
 	const turn = 3 * time.Second
 	t.Run("for good", func(t *testing.T) {
-		config := sim.Config{Planted: true, Expect: "^no recovery: .* through b still fails, .*403"}
+		config := sim.Config{Planted: true, Expect: "^no recovery: .* through b still fails .*403"}
 		config.Test(t, world(func(server string, at time.Duration) bool { return server == "b" && at > turn }))
 	})
 	for name, refuses := range map[string]func(string, time.Duration) bool{

@@ -152,7 +152,7 @@ func TestJobBehindADeadSessionIsStuck(t *testing.T) {
 		}
 		workload.Run(w, s.system(), l)
 	})
-	if want := "until the half-open connections of db to worker time out"; !strings.Contains(seen["stuck job"], want) {
+	if want := "until the half-open connections of db to worker timed out"; !strings.Contains(seen["stuck job"], want) {
 		t.Errorf("the failures are %q; want a stuck job, with %q", seen, want)
 	}
 }

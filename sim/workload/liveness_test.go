@@ -143,7 +143,7 @@ func TestOperationThatNeverSucceeds(t *testing.T) {
 				} else if change.kind == "ack" { // unless the queue happens to be empty when the time runs out
 					property = "(never succeeded|no recovery)"
 				}
-				want := "^" + property + ": no " + change.kind + " .*has succeeded .*most common error .*INSRT"
+				want := "^" + property + ": no " + change.kind + " .*succeeded .*most common error .*INSRT"
 				c := sim.Config{Runs: 1, Seed: uint64(seed), Planted: true, Expect: want}
 				c.Test(t, world(change.system, func(kind, _ string, _ *conn) error {
 					return errorIf(kind == change.kind, err)
@@ -165,7 +165,7 @@ var errReadOnly = errors.New("the server is read-only")
 func TestOperationThatStopsSucceeding(t *testing.T) {
 	for _, change := range changes {
 		t.Run(change.name+"/"+change.kind, func(t *testing.T) {
-			want := "^no recovery: .* a final " + change.kind + " .*most common error .*read-only"
+			want := "^no recovery: a final " + change.kind + " .*most common error .*read-only"
 			c := sim.Config{Runs: 1, Planted: true, Expect: want}
 			c.Test(t, world(change.system, func(kind, _ string, c *conn) error {
 				return errorIf(kind == change.kind && c.s.w.Elapsed() > 4500*time.Millisecond, errReadOnly)

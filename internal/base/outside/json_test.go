@@ -28,7 +28,9 @@ func TestJSONValuesInEachLayout(t *testing.T) {
 		"[\n {\"a\":1},\n\n {\"b\":2}\n]":  `2:{"a":1} 4:{"b":2}`,
 		"[{\"a\":1},[3]]\n[{\"b\":2}]\n":   `1:{"a":1} 1:[3] 2:{"b":2}`,
 	} {
-		for name, form := range saved(text) {
+		forms := saved(text)
+		delete(forms, "CR") // the values are the same, but all on the first line
+		for name, form := range forms {
 			if got, err := values(form); got != want || err != nil {
 				t.Errorf("%q, %s: got %s, %v", text, name, got, err)
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/terrella-go/terrella/reflect"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 )
@@ -37,7 +38,7 @@ func TestLargerThanMaxPayload(t *testing.T) {
 			t.Fatalf("counted is %v, %v", counted, err)
 		}
 		failures, err := f.Failures(t.Context())
-		if err != nil || len(failures) != 1 || *failures[0].Answer.Failure != *answers[0].Failure {
+		if err != nil || len(failures) != 1 || !reflect.DeepEqual(failures[0].Answer.Failure, answers[0].Failure) {
 			t.Fatalf("%d failures, %v; want the one that was settled, whole", len(failures), err)
 		}
 

@@ -38,8 +38,6 @@ var simOffers = []simOffer{
 	{"runtime.simObjectAt", simObjectAt},
 	{"runtime.simMissedChanges", simMissedChanges},
 
-	{"runtime.simHold", simHold},
-	{"runtime.simRelease", simRelease},
 	{"runtime.simLockInTurn", simLockInTurn},
 	{"runtime.simUnlockInTurn", simUnlockInTurn},
 	{"runtime.simApart", simApart},
