@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/terrella-go/terrella/reflect"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/campaign"

@@ -200,7 +200,7 @@ func TestOnlySentinelMissesAQuickRestart(t *testing.T) {
 func TestEventuallyStillFailsAfterAnOutage(t *testing.T) {
 	needRedis(t)
 	for want, check := range map[string]func() error{
-		"1s: no":           func() error { return errors.New("no") },
+		"1s: no":             func() error { return errors.New("no") },
 		"still not returned": func() error { select {} },
 	} {
 		sim.Config{Runs: 1, Planted: true, Expect: want}.Test(t, func(w *sim.World) {

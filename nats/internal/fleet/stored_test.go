@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +15,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/terrella-go/terrella/reflect"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 )

@@ -40,7 +40,7 @@ func Version() string {
 	return ""
 }
 
-// Func returns the function called name, such as "runtime.simHold", or stock if this program was
+// Func returns the function called name, such as "runtime.simFork", or stock if this program was
 // not built with the patch. The caller's package imports that of the function, or one that does. F
 // has to be the function's type, with types of the same layout in place of those that only the
 // standard library can name; the tests compare them.
