@@ -4,10 +4,7 @@ package overview
 
 import (
 	"bytes"
-	_ "embed"
 	"fmt"
-	"html/template"
-	"io"
 	"slices"
 	"strings"
 
@@ -98,15 +95,6 @@ func (t *Test) NumbersOf(r Row) (numbers []int) {
 		}
 	}
 	return numbers
-}
-
-//go:embed page.html
-var page string
-
-// WritePage writes the overview as HTML, which loads nothing and has no script.
-func (t *Test) WritePage(to io.Writer) error {
-	functions := template.FuncMap{"join": strings.Join, "number": func(index int) int { return index + 1 }}
-	return template.Must(template.New("page").Funcs(functions).Parse(page)).Execute(to, t)
 }
 
 // Markdown returns the overview in at most room bytes. The reports are the first to be left out.
