@@ -1,8 +1,8 @@
 package p
 
 import (
-	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 func init() { reexec.Init() }
