@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A world of workload.Serial goes on after a finding that the test knows, from its baseline or from an accepted file.
@@ -78,7 +79,7 @@ func (o *outcome) describeDeadlock() {
 	for _, line := range o.deadlocked() {
 		a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 	}
-	f.anomalies = []plan.Anomaly{a}
+	f.anomalies = w.withPowerFailure(a)
 }
 
 // describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
@@ -93,7 +94,7 @@ func (w *World) describeAnomaly(f *failure) {
 		a := s.spec.Anomaly(f.property, s.scenario, w.interruptions() > 0)
 		switch {
 		case f.property == results.NoRecovery:
-			f.anomalies = []plan.Anomaly{a}
+			f.anomalies = w.withPowerFailure(a)
 			return
 		case onNode && f.ended == plan.ByPanic:
 			a.Kind = cmp.Or(a.Kind, results.Panicked)
@@ -106,8 +107,17 @@ func (w *World) describeAnomaly(f *failure) {
 		for _, line := range samebug.Signature(headline) {
 			a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 		}
-		f.anomalies = []plan.Anomaly{a}
+		f.anomalies = w.withPowerFailure(a)
 	})
+}
+
+// withPowerFailure returns a copy of some anomalies, which says whether this world has lost anything from a disk.
+func (w *World) withPowerFailure(anomalies ...plan.Anomaly) (marked []plan.Anomaly) {
+	for _, a := range anomalies {
+		a.PowerFailure = w.log.Has(trace.Lost)
+		marked = append(marked, a)
+	}
+	return marked
 }
 
 // interruptions is [serial.History.Interruptions].

@@ -92,7 +92,7 @@ func TestDamagedFiles(t *testing.T) {
 			t.Errorf("with %q for %q the error is %v; want %q", c.new, c.old, err, c.want)
 		}
 	}
-	if _, err := Parse([]byte("baseline 2\nanything\n")); !errors.Is(err, outside.ErrNewer) {
+	if _, err := Parse([]byte("baseline 3\nanything\n")); !errors.Is(err, outside.ErrNewer) {
 		t.Errorf("a newer file gives the error %v", err)
 	}
 }

@@ -14,8 +14,12 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the one that this package writes.
-const version = 1
+// version is the latest one, which adds the word "needs". A file without that word is written as version 1, so that an
+// update changes no more lines than it has to.
+const version = 2
+
+// powerFailure is the value of "needs".
+const powerFailure = "power failure"
 
 // newHeading begins a new file.
 var newHeading = []string{
@@ -30,7 +34,11 @@ func (f *File) Encode() []byte {
 		lines = slices.Clone(newHeading)
 	}
 	add := func(word, value string) { lines = append(lines, word+" "+quote(value)) }
-	lines = append(lines, fmt.Sprint("baseline ", version))
+	if slices.ContainsFunc(f.Entries, func(e Entry) bool { return e.PowerFailure }) {
+		add("baseline", strconv.Itoa(version))
+	} else {
+		add("baseline", "1")
+	}
 	byName := func(a, b Working) int { return strings.Compare(a.Name, b.Name) }
 	for i, w := range slices.SortedStableFunc(slices.Values(f.Working), byName) {
 		if i == 0 {
@@ -49,6 +57,9 @@ func (f *File) Encode() []byte {
 		}
 		if e.Client != "" {
 			add("\tclient", string(e.Client))
+		}
+		if e.PowerFailure {
+			add("\tneeds", powerFailure)
 		}
 		for _, d := range e.Differences {
 			add("\t"+string(d.How), d.Where)
@@ -92,7 +103,7 @@ func Parse(data []byte) (*File, error) {
 		}
 	}
 	if !p.hasVersion {
-		return nil, fmt.Errorf(`it has no line "baseline %d"`, version)
+		return nil, errors.New(`it has no line "baseline 1"`)
 	}
 	p.file.footing = p.comments
 	return p.file, p.endEntry()
@@ -172,7 +183,7 @@ func (p *parser) parseValue(text string) (value string, err error) {
 func (p *parser) parseVersion(word, value string) error {
 	n, err := strconv.Atoi(value)
 	if word != "baseline" || err != nil || n < 1 {
-		return fmt.Errorf(`want "baseline %d" before anything but comments`, version)
+		return errors.New(`want "baseline 1" before anything but comments`)
 	}
 	p.hasVersion = true
 	p.file.heading = append([]string{}, p.takeComments()...)
@@ -181,7 +192,7 @@ func (p *parser) parseVersion(word, value string) error {
 
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
-	const words = "works, finding, request, with, client, missing, extra, column, message and keep"
+	const words = "works, finding, request, with, client, needs, missing, extra, column, message and keep"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)
@@ -197,6 +208,11 @@ func (p *parser) parseField(word, value string) error {
 		once = (*string)(&e.Client)
 		if !slices.Contains([]plan.ClientView{plan.SawAccepted, plan.SawRefused, plan.SawError}, plan.ClientView(value)) {
 			return fmt.Errorf("client is %.40q; want accepted, refused or error", value)
+		}
+	case "needs":
+		e.PowerFailure = true
+		if value != powerFailure {
+			return fmt.Errorf("needs is %.40q; want %s", value, powerFailure)
 		}
 	case string(plan.Missing), string(plan.Extra), string(plan.Column), string(plan.Message):
 		e.Anomaly = e.Adding(plan.Difference{How: plan.How(word), Where: value})

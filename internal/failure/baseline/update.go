@@ -44,9 +44,10 @@ func (f *File) Add(found []plan.Anomaly, keep bool) (added []plan.Anomaly) {
 	f.Entries = others
 	for _, finding := range samebug.Findings(all) {
 		merged := Entry{Anomaly: finding, Keep: keep}
-		for _, e := range joining {
+		for i, e := range joining {
 			if samebug.Shows([]plan.Anomaly{e.Anomaly}, finding) {
 				merged.Comments = append(merged.Comments, e.Comments...)
+				joining[i].Comments = nil // a second finding may be a part of that entry too
 			}
 		}
 		f.Entries = append(f.Entries, merged)
@@ -91,16 +92,18 @@ func (f *File) hasComment(finding plan.Anomaly, comment string) bool {
 // narrowed returns what is left of a known finding, which some of the findings of a sweep have shown.
 func narrowed(known plan.Anomaly, met []plan.Anomaly) plan.Anomaly {
 	var seen plan.Anomaly
-	kind := ""
+	kind, needsPowerFailure := "", true
 	for _, a := range met {
 		if samebug.Shows([]plan.Anomaly{a}, known) {
 			seen = seen.Adding(a.Differences...)
+			needsPowerFailure = needsPowerFailure && a.PowerFailure
 			if kind != known.Kind {
 				kind = a.Kind // a retry may complete the work by now
 			}
 		}
 	}
 	known.Kind = kind
+	known.PowerFailure = known.PowerFailure || needsPowerFailure
 	known.Differences = slices.DeleteFunc(slices.Clone(known.Differences), func(d plan.Difference) bool {
 		return !slices.Contains(seen.Differences, d)
 	})

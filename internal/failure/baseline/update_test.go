@@ -102,3 +102,44 @@ func TestSweepDropsOnlyWhatWasThereWhenItBegan(t *testing.T) {
 		}
 	}
 }
+
+func withPowerFailure(a plan.Anomaly) plan.Anomaly {
+	a.PowerFailure = true
+	return a
+}
+
+func TestPowerFailureCoversNoMilderFault(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "a.baseline")
+	update(t, name, adding(withPowerFailure(trip("cars", "rooms"))))
+	edit(t, name, "\nfinding", "\n# Nothing is synced.\nfinding")
+	f := mustRead(t, name)
+	if !f.Covers([]plan.Anomaly{withPowerFailure(trip("cars"))}) || f.Covers([]plan.Anomaly{trip("cars")}) {
+		t.Errorf("want the loss covered only with a power failure:\n%s", f.Encode())
+	}
+
+	update(t, name, adding(trip("cars")))
+	f = mustRead(t, name)
+	if !f.Covers([]plan.Anomaly{trip("cars"), withPowerFailure(trip("cars", "rooms"))}) {
+		t.Errorf("a loss is not covered:\n%s", f.Encode())
+	}
+	if f.Covers([]plan.Anomaly{trip("rooms")}) {
+		t.Errorf("rooms are covered without a power failure:\n%s", f.Encode())
+	}
+	if text := string(f.Encode()); strings.Count(text, "# Nothing is synced.") != 1 {
+		t.Errorf("want the comment once:\n%s", text)
+	}
+}
+
+func TestUpdateLearnsThatAFindingNeedsAPowerFailure(t *testing.T) {
+	for want, met := range map[string][]plan.Anomaly{
+		"baseline 2": {withPowerFailure(trip("cars"))},
+		"baseline 1": {withPowerFailure(trip("cars")), trip("cars")},
+	} {
+		f := new(File)
+		f.Add([]plan.Anomaly{trip("cars")}, false)
+		f.Drop(f.Clone(), met, func(plan.Anomaly) bool { return true })
+		if text := string(f.Encode()); !strings.Contains(text, want) || len(f.Entries) != 1 || !f.Covers(met) {
+			t.Errorf("want %s with one finding:\n%s", want, text)
+		}
+	}
+}

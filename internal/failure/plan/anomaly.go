@@ -7,9 +7,8 @@ import (
 	"strings"
 )
 
-// An Anomaly is what went wrong in a world of workload.Serial. It has no seed, fault, value or line of code, so it is
-// the same for all faults that interrupt one sequence of writes, and it survives refactoring. Users know it as a
-// finding.
+// An Anomaly is what went wrong in a world of workload.Serial. It has no seed, value or line of code, so it is the
+// same wherever a fault interrupts one sequence of writes, and it survives refactoring. Users know it as a finding.
 type Anomaly struct {
 	// Kind is a property such as "partial effect".
 	Kind string `json:"kind"`
@@ -24,6 +23,8 @@ type Anomaly struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// SeveralFaults says that the fault which has given the client an error may not be the one to blame.
 	SeveralFaults bool `json:"several_faults,omitempty"`
+	// PowerFailure says that a power failure has taken something from a disk. A finding has it if all its worlds do.
+	PowerFailure bool `json:"power_failure,omitempty"`
 }
 
 // WithBurst stands for the other requests of a burst.
@@ -99,6 +100,9 @@ func (a Anomaly) Title() string {
 		text += " → " + string(a.Client)
 	case SawError:
 		text += ", after an error"
+	}
+	if a.PowerFailure {
+		text += ", with a power failure"
 	}
 	return text
 }

@@ -19,6 +19,9 @@ func Subtract(found, known []plan.Anomaly) (left []plan.Anomaly) {
 		var covered []plan.Difference
 		isKnown := false
 		for _, k := range known {
+			if k.PowerFailure && !b.PowerFailure { // the same damage from a milder fault is a worse flaw
+				continue
+			}
 			if appliesTo(k, b) || appliesTo(k, withoutUnrelatedError(b)) {
 				isKnown = true
 				covered = append(covered, k.Differences...)
@@ -95,6 +98,23 @@ func overlaps(d, e plan.Difference) bool {
 // Findings merges some anomalies into one for each flaw, the most severe first. The result covers all of them, and does
 // not depend on their order.
 func Findings(all []plan.Anomaly) []plan.Anomaly {
+	var ordinary, withPowerFailure []plan.Anomaly
+	for _, a := range all {
+		if a.PowerFailure {
+			withPowerFailure = append(withPowerFailure, a)
+		} else {
+			ordinary = append(ordinary, a)
+		}
+	}
+	findings := mergeAll(ordinary)
+	// Only the damage that no other fault has done needs a power failure.
+	findings = append(findings, mergeAll(Subtract(withPowerFailure, findings))...)
+	slices.SortFunc(findings, BySeverity)
+	return findings
+}
+
+// mergeAll is Findings for anomalies that all have a power failure, or all lack one.
+func mergeAll(all []plan.Anomaly) []plan.Anomaly {
 	var certain, doubtful []plan.Anomaly
 	for _, a := range all {
 		if a.Interrupted || a.SeveralFaults {
@@ -115,7 +135,6 @@ func Findings(all []plan.Anomaly) []plan.Anomaly {
 		a.Interrupted, a.SeveralFaults = false, false
 		findings = merge(slices.Clone(findings), a)
 	}
-	slices.SortFunc(findings, BySeverity)
 	return findings
 }
 

@@ -50,7 +50,14 @@ func (r *Runner) readBaseline() {
 // file of an earlier release, which has no anomalies.
 func (r *Runner) knowsSaved(f *options.File, o *pool.Outcome) bool {
 	if f.Anomalies != nil {
-		return r.baseline.Covers(f.Anomalies) || r.updatesBaseline()
+		saved := slices.Clone(f.Anomalies)
+		for i, a := range saved {
+			// A file may not say that its failure needs a power failure. Its run does.
+			if o.Serial != nil && samebug.Shows(o.Serial.Known, a) {
+				saved[i].PowerFailure = o.Serial.Known[0].PowerFailure
+			}
+		}
+		return r.baseline.Covers(saved) || r.updatesBaseline()
 	}
 	isOfItsKind := func(a plan.Anomaly) bool { return results.Broader(a.Kind) == results.Broader(f.Property) }
 	return o.Serial != nil && slices.ContainsFunc(o.Serial.Known, isOfItsKind)

@@ -18,6 +18,7 @@ type Log struct {
 	latest Event   // what stamp gets; a local variable would be allocated
 	number uint64
 	hash   uint64
+	kinds  [1 << 8]bool // those of all events so far
 
 	attached []Attachment
 }
@@ -62,6 +63,7 @@ func (l *Log) Append(event Event) uint64 {
 		l.stamp(e)
 	}
 	l.number++
+	l.kinds[e.Kind] = true
 	l.hash = e.hash(l.hash)
 	if l.keep < 0 || len(l.ring) < l.keep {
 		l.ring = append(l.ring, *e)
@@ -86,6 +88,13 @@ func (l *Log) Len() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.number
+}
+
+// Has reports whether any event so far was of a kind, also one that the log has not kept.
+func (l *Log) Has(kind Kind) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.kinds[kind]
 }
 
 // Counter returns where the log counts its events, for the runtime, which can call no method.
