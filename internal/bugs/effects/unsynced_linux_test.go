@@ -68,16 +68,21 @@ func TestEntryThatIsNotSynced(t *testing.T) {
 	}
 }
 
-// Linux keeps the name of a new file that was synced, and bbolt relies on that. It makes no such promise for a rename.
-func TestFileThatIsSyncedWithoutItsDirectory(t *testing.T) {
-	create := func(name string) error { return errors.Join(os.WriteFile(name, nil, 0o644), syncPath(name)) }
-	t.Run("created", func(t *testing.T) { sim.Test(t, ticketOffice(create)) })
-	t.Run("renamed", func(t *testing.T) {
-		sim.Config{Planted: true, Expect: "^lost effect"}.Test(t, ticketOffice(func(name string) error {
-			if err := create("new-" + name); err != nil {
-				return err
-			}
-			return os.Rename("new-"+name, name)
-		}))
-	})
+func createSynced(name string) error {
+	return errors.Join(os.WriteFile(name, nil, 0o644), syncPath(name))
+}
+
+// Linux keeps the name of a new file that was synced, and bbolt relies on that. So a sweep does too. POSIX promises less,
+// and a storm may show that.
+func TestSweepKeepsTheNameOfASyncedFile(t *testing.T) {
+	sim.Test(t, ticketOffice(createSynced))
+}
+
+func TestRenameThatIsNotSynced(t *testing.T) {
+	sim.Config{Planted: true, Expect: "^lost effect"}.Test(t, ticketOffice(func(name string) error {
+		if err := createSynced("new-" + name); err != nil {
+			return err
+		}
+		return os.Rename("new-"+name, name)
+	}))
 }
