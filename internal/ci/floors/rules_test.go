@@ -125,7 +125,7 @@ var rules = []rule{
 	{"internal/failure/results", "base/outside base/source faults plan", "it is plain data, from any process"},
 	{"internal/search/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel plan results",
 		"it is what processes have in common"},
-	{"internal/failure/migrate", "base/outside base/source faults plan samebug", "it gives stored failures today's form"},
+	{"internal/failure/migrate", "base/outside base/source faults plan samebug results", "it gives stored failures today's form"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
 	{"internal/serial/suite", "base/protocol base/source plan serial serial/state results",

@@ -67,7 +67,12 @@ func (f *File) Drop(before *File, met []plan.Anomaly, sought func(plan.Anomaly) 
 	var left []Entry
 	for _, e := range f.Entries {
 		switch {
-		case e.Keep || !sought(e.Anomaly):
+		case !sought(e.Anomaly):
+		case e.Keep:
+			// If another entry has what this run has met, then a storm has shown more than that.
+			if f.isOnlyEntryFor(e.Anomaly) && needsPowerFailure(e.Anomaly, met) {
+				e.PowerFailure = true
+			}
 		case !samebug.Shows(met, e.Anomaly):
 			dropped = append(dropped, e)
 			isOld := func(comment string) bool { return before.hasComment(e.Anomaly, comment) }
@@ -82,6 +87,23 @@ func (f *File) Drop(before *File, met []plan.Anomaly, sought func(plan.Anomaly) 
 	return dropped
 }
 
+// needsPowerFailure reports whether some anomalies show a known finding, and only those with a power failure do.
+func needsPowerFailure(known plan.Anomaly, met []plan.Anomaly) bool {
+	ordinary := slices.DeleteFunc(slices.Clone(met), func(a plan.Anomaly) bool { return a.PowerFailure })
+	return samebug.Shows(met, known) && !samebug.Shows(ordinary, known)
+}
+
+// isOnlyEntryFor reports whether no second entry is about the finding of an entry.
+func (f *File) isOnlyEntryFor(finding plan.Anomaly) bool {
+	count := 0
+	for _, e := range f.Entries {
+		if samebug.Shows([]plan.Anomaly{e.Anomaly}, finding) {
+			count++
+		}
+	}
+	return count == 1
+}
+
 // hasComment reports whether the entry of a finding has a comment. The file may be nil.
 func (f *File) hasComment(finding plan.Anomaly, comment string) bool {
 	return f != nil && slices.ContainsFunc(f.Entries, func(e Entry) bool {
@@ -92,18 +114,17 @@ func (f *File) hasComment(finding plan.Anomaly, comment string) bool {
 // narrowed returns what is left of a known finding, which some of the findings of a sweep have shown.
 func narrowed(known plan.Anomaly, met []plan.Anomaly) plan.Anomaly {
 	var seen plan.Anomaly
-	kind, needsPowerFailure := "", true
+	kind := ""
 	for _, a := range met {
 		if samebug.Shows([]plan.Anomaly{a}, known) {
 			seen = seen.Adding(a.Differences...)
-			needsPowerFailure = needsPowerFailure && a.PowerFailure
 			if kind != known.Kind {
 				kind = a.Kind // a retry may complete the work by now
 			}
 		}
 	}
+	known.PowerFailure = known.PowerFailure || needsPowerFailure(known, met)
 	known.Kind = kind
-	known.PowerFailure = known.PowerFailure || needsPowerFailure
 	known.Differences = slices.DeleteFunc(slices.Clone(known.Differences), func(d plan.Difference) bool {
 		return !slices.Contains(seen.Differences, d)
 	})

@@ -143,3 +143,23 @@ func TestUpdateLearnsThatAFindingNeedsAPowerFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestUpdateLearnsThatAStormsFindingNeedsAPowerFailure(t *testing.T) {
+	plain, met := []plan.Anomaly{trip("cars")}, []plan.Anomaly{withPowerFailure(trip("cars"))}
+	sought := func(plan.Anomaly) bool { return true }
+
+	alone := new(File)
+	alone.Add(plain, true)
+	alone.Drop(alone.Clone(), met, sought)
+	if alone.Covers(plain) || !alone.Covers(met) {
+		t.Errorf("want the loss covered only with a power failure:\n%s", alone.Encode())
+	}
+
+	beside := new(File)
+	beside.Add(met, false)
+	beside.Add(plain, true)
+	beside.Drop(beside.Clone(), met, sought)
+	if !beside.Covers(plain) {
+		t.Errorf("what a storm has shown beyond the sweep is gone:\n%s", beside.Encode())
+	}
+}

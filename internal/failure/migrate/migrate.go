@@ -10,6 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
@@ -50,11 +51,23 @@ func DecodeFailure(data []byte) (*plan.File, error) {
 	if f.Signature == nil && looksSwept(f) {
 		f.Swept = true
 	}
+	if f.Plan.Start.IsZero() && hasOnlyPowerFailure(f) { // all later files have a start
+		for i, a := range f.Anomalies {
+			f.Anomalies[i].PowerFailure = a.PowerFailure || a.Kind == results.LostEffect
+		}
+	}
 	f.Message, f.Signature = Message(f.Property, f.Message, f.Signature)
 	if f.Original != nil {
 		f.Original.Message, _ = Message(f.Property, f.Original.Message, nil)
 	}
 	return f, nil
+}
+
+// hasOnlyPowerFailure reports whether that is the one fault of a failure. Sweeps and the minimizer prefer a kill, so the
+// failure needs more than that. Files up to release 6243aa2f don't say so in their anomalies.
+func hasOnlyPowerFailure(f *plan.File) bool {
+	c, _ := f.Plan.Case() // a plan that makes no sense has no faults
+	return len(c.Faults) == 1 && c.Faults[0].Kind == "crash"
 }
 
 // looksSwept reports whether a sweep has found a failure of release 29d296cd, whose files don't say so. No count of

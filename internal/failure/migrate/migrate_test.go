@@ -57,3 +57,21 @@ func TestMissingFile(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+func TestOldLossByPowerFailureSaysSo(t *testing.T) {
+	for members, want := range map[string]bool{
+		`"faults": ["crash api at 4s for 1s"]`:                                  true,
+		`"faults": ["kill api at 4s for 1s"]`:                                   false,
+		`"faults": ["crash api at 4s for 1s", "kill api at 6s for 1s"]`:         false,
+		`"faults": ["crash api at 4s for 1s"], "start": "2027-01-01T00:00:00Z"`: false,
+	} {
+		f, err := DecodeFailure([]byte(`{"schema": 2, "test": "TestA", "plan": {"seed": "0x1", ` + members + `},
+			"anomalies": [{"kind": "lost effect", "request": "POST /notes", "client": "accepted"}]}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.Anomalies[0].PowerFailure; got != want {
+			t.Errorf("with %s, PowerFailure is %t", members, got)
+		}
+	}
+}

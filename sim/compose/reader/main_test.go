@@ -278,7 +278,7 @@ func TestEveryKeyIsAccountedFor(t *testing.T) {
 
 func TestTypesAreACopy(t *testing.T) {
 	var texts [2]string
-	for i, name := range []string{"internal/stack/stack.go", "../../internal/stack/stack.go"} {
+	for i, name := range []string{"internal/stack/stack.go", "../../../internal/stack/stack.go"} {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -286,6 +286,6 @@ func TestTypesAreACopy(t *testing.T) {
 		_, texts[i], _ = strings.Cut(string(data), "\npackage stack")
 	}
 	if texts[0] == "" || texts[0] != texts[1] {
-		t.Error("internal/stack/stack.go differs from internal/stack/stack.go; make the same change in both")
+		t.Error("the reader's internal/stack/stack.go differs from that of the main module; make the same change in both")
 	}
 }

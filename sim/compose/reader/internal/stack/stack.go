@@ -1,4 +1,4 @@
-// Package stack is a copy of the package internal/stack, which this module can't import.
+// Package stack is a copy of that package of the main module, which this module can't import.
 package stack
 
 import (

@@ -7,4 +7,5 @@ import (
 
 func init() { reexec.Init() }
 
+//lint:ignore U1000 the tests that are copied into this directory call it
 func inside(f func()) { kernel.Run(kernel.Config{}, f) }
