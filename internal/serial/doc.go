@@ -16,11 +16,13 @@
 //
 // A verdict uses only the references that it asks for, so it does not depend on which worlds have run before.
 //
-// Each run reads its stores before its first request, and keeps only what has changed since. A reference comes in up to
-// three variations, each with its own seed and start time. They are no branches of the world's snapshot, for two reasons.
-// What a process draws when it starts, such as its own id, would look constant in all branches, and then differ after a
-// restart. And each storm would need references of its own. Most worlds need only the first variation, whose references
-// branch from a snapshot of their own. The other two run from the start, and no alarm is raised without them.
+// Each run reads its stores before its first request, and keeps only what has changed since. A
+// reference comes in up to three variations, each with its own seed and start time. They are no
+// branches of the world's snapshot, for two reasons. What a process draws when it starts, such as
+// its own id, would look constant in all branches, and then differ after a restart. And each storm
+// would need references of its own. Most worlds need only the first variation, whose references
+// branch from a snapshot of their own. The other two run from the start, and no alarm is raised
+// without them.
 //
 // Sieve and Acto test the controllers of Kubernetes in a similar way.
 package serial

@@ -72,8 +72,8 @@ func createSynced(name string) error {
 	return errors.Join(os.WriteFile(name, nil, 0o644), syncPath(name))
 }
 
-// Linux keeps the name of a new file that was synced, and bbolt relies on that. So a sweep does too. POSIX promises less,
-// and a storm may show that.
+// Linux keeps the name of a new file that was synced, and bbolt relies on that. So a sweep does
+// too. POSIX promises less, and a storm may show that.
 func TestSweepKeepsTheNameOfASyncedFile(t *testing.T) {
 	sim.Test(t, ticketOffice(createSynced))
 }

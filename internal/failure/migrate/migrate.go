@@ -63,8 +63,9 @@ func DecodeFailure(data []byte) (*plan.File, error) {
 	return f, nil
 }
 
-// hasOnlyPowerFailure reports whether that is the one fault of a failure. Sweeps and the minimizer prefer a kill, so the
-// failure needs more than that. Files up to release 6243aa2f don't say so in their anomalies.
+// hasOnlyPowerFailure reports whether that is the one fault of a failure. Sweeps and the minimizer
+// prefer a kill, so the failure needs more than that. Files up to release 6243aa2f don't say so in
+// their anomalies.
 func hasOnlyPowerFailure(f *plan.File) bool {
 	c, _ := f.Plan.Case() // a plan that makes no sense has no faults
 	return len(c.Faults) == 1 && c.Faults[0].Kind == "crash"

@@ -1,7 +1,8 @@
 package migrate
 
-// rewordings has the first line of each message as releases up to 6243aa2f have stored it, and as it is today.
-// A name in braces stands for any text, and {wait} for a duration that is spelled out. The first entry that fits is used.
+// rewordings has the first line of each message as releases up to 6243aa2f have stored it, and as
+// it is today. A name in braces stands for any text, and {wait} for a duration that is spelled out.
+// The first entry that fits is used.
 var rewordings = []struct{ stored, today string }{
 	// These are from workload.Jobs.
 	{

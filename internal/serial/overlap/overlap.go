@@ -4,8 +4,9 @@
 // recorder (watch.go). A survey only notes the requests (survey.go). In any other world the test stands still before one
 // of them, and two clients then send the world's pair to the same handlers (clients.go).
 //
-// The compiler gives each HTTP handler a first statement by which the world watches it (sim_handlers.go). Each pair has a
-// serial.Spec of its own, so a replay runs only its own references.
+// The compiler gives each HTTP handler a first statement by which the world watches it
+// (sim_handlers.go). Each pair has a serial.Spec of its own, so a replay runs only its own
+// references.
 package overlap
 
 import (

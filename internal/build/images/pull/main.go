@@ -1,5 +1,5 @@
-// Pull fetches container images for package internal/build/images, which unpacks and stores them. It is a module of its own,
-// so that its libraries stay out of users' tests.
+// Pull fetches container images for package internal/build/images, which unpacks and stores them.
+// It is a module of its own, so that its libraries stay out of users' tests.
 //
 //	pull [-loopback] [-temp=DIR] IMAGE
 //	pull -built=IMAGE... [-temp=DIR]

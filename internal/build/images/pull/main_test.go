@@ -23,8 +23,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/authn"
 )
 
-// These tests open no connection: their network is a function. Package internal/build/images tests the whole program against
-// servers on loopback.
+// These tests open no connection: their network is a function. Package internal/build/images tests
+// the whole program against servers on loopback.
 
 const layer = "the only layer"
 

@@ -1,5 +1,6 @@
-// Package traffic reads the messages of a recorded run. It puts the packets of each connection together, and
-// recognises the protocol. The program in internal/report/decode/wire decodes the bytes, and this package finds their events.
+// Package traffic reads the messages of a recorded run. It puts the packets of each connection
+// together, and recognises the protocol. The program in internal/report/decode/wire decodes the
+// bytes, and this package finds their events.
 //
 // A run that records all events attaches to each TCP packet its bytes and their offset in the stream.
 // The patched crypto/tls hands over the plaintext that it encrypts and decrypts, and tls.go matches

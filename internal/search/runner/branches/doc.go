@@ -8,7 +8,8 @@
 // test's own process. That holds for each failure, for a sample of the other worlds, and for a world that changes
 // something which outlives it (trust.go).
 //
-// The branches of one snapshot run one after the other, because they have its seccomp listener and its shared memory.
-// Each core therefore gets snapshots of its own. Whatever a branch leaves in its process is lost, so fill a costly cache
-// in the world that warms the process up. Code that reads a world's case has to keep World.canAdopt true.
+// The branches of one snapshot run one after the other, because they have its seccomp listener and
+// its shared memory. Each core therefore gets snapshots of its own. Whatever a branch leaves in its
+// process is lost, so fill a costly cache in the world that warms the process up. Code that reads a
+// world's case has to keep World.canAdopt true.
 package branches
