@@ -1,18 +1,10 @@
 package sim
 
 import (
-	"cmp"
-	"fmt"
-	"reflect"
-	"regexp"
-	"runtime"
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/failure/plan"
-	"github.com/terrella-go/terrella/internal/search"
-	"github.com/terrella-go/terrella/internal/search/runner"
-	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
@@ -92,89 +84,6 @@ type Config struct {
 	// the message alone, up to the end of its first line. Any other failure fails the test. It needs Planted,
 	// and "" means that any failure will do.
 	Expect string
-
-	maxWait   uint64       // MaxSteps while the test's function waits for anything but time
-	runsSet   bool         // Runs is not the default
-	openEnded bool         // more worlds than Runs may run
-	existing  bool         // see Existing
-	suite     *suite.Suite // nil unless the requests of such tests overlap
-	servers   bool         // such a test has some; they share caches with the real process, unlike the test
-}
-
-// Defaults of a Config.
-const (
-	defaultRuns      = search.FirstSeeds
-	defaultMaxSteps  = 1_000_000_000
-	defaultMaxWait   = 20_000_000
-	defaultMaxStill  = 1_000_000
-	defaultMaxMemory = 4 << 30
-	defaultWatchdog  = 10 * time.Second
-)
-
-// validate returns the configuration with flags and defaults put in.
-func (c Config) validate() (Config, error) {
-	if c.Runs < 0 {
-		return c, fmt.Errorf("Config.Runs is %d; want the number of worlds, or 0 for %d", c.Runs, defaultRuns)
-	}
-	if c.MaxTime < 0 {
-		return c, fmt.Errorf("Config.MaxTime is %v; want a duration of virtual time, or 0 for no limit", c.MaxTime)
-	}
-	if c.MaxReal < 0 {
-		return c, fmt.Errorf("Config.MaxReal is %v; want a duration of real time, or 0 for no limit", c.MaxReal)
-	}
-	if c.Parallel < 0 {
-		return c, fmt.Errorf("Config.Parallel is %d; want the number of worlds that run at a time, or 0 for one", c.Parallel)
-	}
-	if c.Strategy > RandomWalk {
-		return c, fmt.Errorf("Config.Strategy is %v; want one of the constants of package sim, such as sim.Random", c.Strategy)
-	}
-	if c.Expect != "" && !c.Planted {
-		return c, fmt.Errorf("Config.Expect is %#q, but Config.Planted is not set; Expect names the failure of a "+
-			"planted bug, so set both or neither", c.Expect)
-	}
-	if _, err := regexp.Compile(c.Expect); err != nil {
-		return c, fmt.Errorf("Config.Expect is %#q; want a regular expression: %w", c.Expect, err)
-	}
-	if flags.Runs > 0 && !(c.Planted && flags.Runs < c.Runs) {
-		c.Runs = flags.Runs
-	}
-	c.runsSet = c.Runs > 0
-	if c.Runs == 0 {
-		c.Runs, c.openEnded = defaultRuns, !c.existing && !testing.Short()
-	}
-	if c.MaxSteps == 0 {
-		c.MaxSteps, c.maxWait = defaultMaxSteps, defaultMaxWait
-	}
-	if c.MaxStill == 0 {
-		c.MaxStill = defaultMaxStill
-	}
-	if c.MaxMemory == 0 {
-		c.MaxMemory = defaultMaxMemory
-	}
-	if c.Watchdog == 0 {
-		c.Watchdog = defaultWatchdog
-	}
-	if flags.Parallel > 0 {
-		c.Parallel = flags.Parallel
-	}
-	return c, nil
-}
-
-// startOf returns when the world of a case begins.
-func (c Config) startOf(given plan.Case) time.Time {
-	return cmp.Or(c.Start, given.Start, plan.DefaultStart)
-}
-
-// worlds returns how many worlds a test has, and where they run.
-func (c Config) worlds(fn func(*World)) runner.Config {
-	out := runner.Config{
-		Runs: c.Runs, RunsSet: c.runsSet, Seed: c.Seed, Sweep: c.Sweep, Parallel: c.Parallel, Fresh: c.Fresh,
-		Planted: c.Planted, Expect: c.Expect, Cold: c.existing && !c.servers,
-	}
-	if c.openEnded {
-		out.More = runtime.FuncForPC(reflect.ValueOf(fn).Pointer())
-	}
-	return out
 }
 
 // Test runs fn in a new world for each of at least 32 seeds, and fails t at the first world that
@@ -188,20 +97,71 @@ func Test(t *testing.T, fn func(*World)) {
 // Test is the function [Test] with a configuration.
 func (c Config) Test(t *testing.T, fn func(*World)) {
 	t.Helper()
-	_, r, _ := prepare(t, c, fn)
-	defer resetGenerators()()
-	r.Test()
+	engineFor(t).Test(t, c.plain(), funcOf(fn))
 }
 
-// refuseParallel fails a test that runs beside others, and keeps it from doing so later. Setenv is
-// how package testing lets that be asked.
-func refuseParallel(t *testing.T) {
+// Exhaustive runs fn in a world for each schedule of its goroutines, and fails t at the first that
+// fails. Schedules count as one if they differ only in the order of steps that have nothing to do
+// with each other. If there are more than 100,000, or than -sim.runs says, the test fails: use
+// [Test] for such a program.
+//
+// It is for a few goroutines with a few locks, channels, atomic operations, timers and system calls
+// each. A select statement takes each of its ready cases. A goroutine that waits in a loop goes
+// round again only after something has changed. If Exhaustive can't see all that goroutines share,
+// the test fails, and says that the search is incomplete.
+//
+// Time is exact, as with [Config.ExactTime]. Random numbers, the order of maps, faults, and the order
+// of timers that are due at once are not varied. A data race is not seen: run the test with -race,
+// too.
+func Exhaustive(t *testing.T, fn func(*World)) {
 	t.Helper()
-	defer func() {
-		t.Helper()
-		if recover() != nil {
-			t.Fatalf("sim: %s is parallel; tests with worlds run one after the other in a process: take out t.Parallel, here and in the tests above it; Config.Parallel runs the worlds of one test side by side", t.Name())
-		}
-	}()
-	t.Setenv("TERRELLA_WORLD", t.Name())
+	engineFor(t).Exhaustive(t, funcOf(fn))
+}
+
+// Fuzz has Go's fuzzer choose worlds, by a seed and by a byte for each fault, which leaves it out
+// or moves it in time. Write func FuzzRegister(f *testing.F) { sim.Fuzz(f, world) } and run go test
+// -fuzz=FuzzRegister -fuzztime=1000x.
+func Fuzz(f *testing.F, fn func(*World)) {
+	f.Helper()
+	Config{}.Fuzz(f, fn)
+}
+
+// Fuzz is the function [Fuzz] with a configuration. The fuzzer chooses the worlds, so Runs, Sweep and Planted
+// must not be set.
+func (c Config) Fuzz(f *testing.F, fn func(*World)) {
+	f.Helper()
+	engineFor(f).Fuzz(f, c.plain(), funcOf(fn))
+}
+
+// Existing runs another test of the package in worlds, as it is. Each world has one node, which
+// runs the test binary, TestMain included. The node's disk holds the package's folder, and testdata
+// folders of its module.
+func (c Config) Existing(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	engineFor(t).Existing(t, c.plain(), test)
+}
+
+func (c Config) plain() api.Config {
+	return api.Config{
+		Runs:          c.Runs,
+		Seed:          c.Seed,
+		Sweep:         c.Sweep,
+		Strategy:      kernel.Strategy(c.Strategy),
+		MaxSteps:      c.MaxSteps,
+		MaxStill:      c.MaxStill,
+		MaxTime:       c.MaxTime,
+		MaxReal:       c.MaxReal,
+		MaxMemory:     c.MaxMemory,
+		Watchdog:      c.Watchdog,
+		Preempt:       c.Preempt,
+		PanicIsCrash:  c.PanicIsCrash,
+		FailOnRecover: c.FailOnRecover,
+		AllowLeaks:    c.AllowLeaks,
+		Parallel:      c.Parallel,
+		ExactTime:     c.ExactTime,
+		Start:         c.Start,
+		Fresh:         c.Fresh,
+		Planted:       c.Planted,
+		Expect:        c.Expect,
+	}
 }

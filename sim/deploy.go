@@ -1,18 +1,9 @@
 package sim
 
 import (
-	"errors"
-	"fmt"
 	"io/fs"
-	"math"
-	"slices"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/stack/container"
-	"github.com/terrella-go/terrella/internal/world/control"
-	"github.com/terrella-go/terrella/internal/world/hooks"
-	"github.com/terrella-go/terrella/internal/world/kernel"
-	"github.com/terrella-go/terrella/internal/world/node"
+	"github.com/terrella-go/terrella/internal/world/api"
 )
 
 // A RestartPolicy says when a process that has ended by itself starts again. The first pause is 100 ms. It
@@ -24,9 +15,9 @@ import (
 type RestartPolicy uint8
 
 const (
-	RestartNever     = RestartPolicy(control.RestartNever)     // an exit code other than 0 fails the world
-	RestartOnFailure = RestartPolicy(control.RestartOnFailure) // after an exit code other than 0
-	RestartAlways    = RestartPolicy(control.RestartAlways)    // after each exit
+	RestartNever     = RestartPolicy(api.RestartNever)     // an exit code other than 0 fails the world
+	RestartOnFailure = RestartPolicy(api.RestartOnFailure) // after an exit code other than 0
+	RestartAlways    = RestartPolicy(api.RestartAlways)    // after each exit
 )
 
 // A Deployment is a program with what it has in production. Only Name and Program are required.
@@ -64,80 +55,18 @@ type Deployment struct {
 // Deploy adds the nodes of a deployment. It returns when they are healthy, or when their job is done. If that
 // takes ten minutes of virtual time, the world fails.
 func (w *World) Deploy(d Deployment) []*Node {
-	c, err := d.described()
-	if err != nil {
-		w.misused("deployment %q: %v", d.Name, err)
-	}
-	var nodes []*Node
-	for _, replica := range c.Replicas(max(d.Replicas, 1)) {
-		nodes = append(nodes, w.startContainer(replica))
-	}
-	deadline := w.Now().Add(container.ReadyWithin)
-	for _, n := range nodes {
-		for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-			if err = container.Of(n.node).Ready(d.Job, d.Await); err == nil && d.Health != nil {
-				err = d.Health(n)
-			}
-			if err == nil {
-				break
-			}
-			if w.Now().After(deadline) {
-				w.recorder.NotReady(n.node)
-				w.misused("node %s is not ready after %v: %v", n.Name(), container.ReadyWithin, err)
-			}
-			kernel.Sleep(pause)
-		}
-	}
-	return nodes
-}
-
-func (d *Deployment) described() (c control.Container, err error) {
-	switch {
-	case d.Replicas < 0:
-		return c, fmt.Errorf("it has %d replicas", d.Replicas)
-	case d.Dir != "" && d.Dir[0] != '/':
-		return c, fmt.Errorf("its directory %q is not absolute", d.Dir)
-	case d.Restart > RestartAlways:
-		return c, fmt.Errorf("its restart policy is %d; want a constant such as sim.RestartOnFailure", d.Restart)
-	case d.Job && (d.Restart == RestartAlways || d.Health != nil):
-		return c, errors.New("a job ends, so it has neither RestartAlways nor a health check")
-	case d.Job && len(d.Ports) > 0:
-		return c, errors.New("a job ends, so it has no ports")
-	case slices.ContainsFunc(d.Ports, func(port int) bool { return port < 1 || port > math.MaxUint16 }):
-		return c, fmt.Errorf("its ports are %v; want numbers from 1 to %d", d.Ports, math.MaxUint16)
-	}
-	ports := slices.Compact(slices.Sorted(slices.Values(d.Ports)))
-	c = control.Container{
-		Name: d.Name, Env: slices.Clone(d.Env), Dir: d.Dir, Restart: control.Restart(d.Restart), Endless: !d.Job,
-		Listen: control.Listen{Service: d.Name, Ports: ports, Promised: ports, Required: true},
-		Steps:  []control.Step{{Program: control.Program{Path: d.Program}, Args: append([]string{d.Name}, d.Args...)}},
-	}
-	if d.Files != nil {
-		kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { c.Files, err = hooks.Images.Of(d.Files) }) })
-	}
-	return c, err
-}
-
-// startContainer adds a node that runs the steps of a container.
-func (w *World) startContainer(described control.Container) *Node {
-	w.containers.Check(&described)
-	n := &Node{world: w}
-	var c *container.Container
-	c, n.node = w.containers.New(described, node.Options{Name: described.Name, Handle: n, Clock: w.newClock()})
-	c.Start(w.recorder != nil)
-	return n
-}
-
-// finishServices is called when the test's function has returned. A test need not ask whether its services are
-// healthy, so this fails the world if one has never come up.
-func (w *World) finishServices() {
-	if !w.failsTest() {
-		w.containers.AwaitListeners(w.config.MaxTime, w.Heal)
-	}
-	w.containers.AwaitLoops()
-	w.awaitRealLoops()
-	summary := w.containers.Summary()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.progress.services = summary
+	return nodesOf(w.engine.Deploy(api.Deployment{
+		Name:     d.Name,
+		Program:  d.Program,
+		Args:     d.Args,
+		Env:      d.Env,
+		Dir:      d.Dir,
+		Files:    d.Files,
+		Replicas: d.Replicas,
+		Restart:  api.Restart(d.Restart),
+		Ports:    d.Ports,
+		Await:    d.Await,
+		Health:   callbackOf(d.Health),
+		Job:      d.Job,
+	}))
 }

@@ -1,24 +1,30 @@
 package sim
 
 import (
+	"cmp"
 	"context"
-	"math"
+	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/api"
+	"github.com/terrella-go/terrella/internal/world/engine"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
+
+func injectorOf(w *World) *faults.Injector { return w.engine.(*engine.World).Injector() }
 
 // Struck returns the kinds of faults that have struck, each once.
 func Struck(w *World) []string {
 	seen := make(map[string]bool)
 	var kinds []string
-	for _, f := range w.injector.Begun() {
+	for _, f := range injectorOf(w).Begun() {
 		if !seen[f.Fault.Kind] {
 			kinds = append(kinds, f.Fault.Kind)
 		}
@@ -28,12 +34,12 @@ func Struck(w *World) []string {
 }
 
 // Planned returns the lines of a world's plan.
-func Planned(w *World) []string { return faults.Texts(w.injector.Planned()) }
+func Planned(w *World) []string { return faults.Texts(injectorOf(w).Planned()) }
 
 // Overlaps counts the faults that began while another lasted.
 func Overlaps(w *World) int {
 	n := 0
-	begun := w.injector.Begun()
+	begun := injectorOf(w).Begun()
 	for i, f := range begun {
 		for _, o := range begun[:i] {
 			if o.Ended == 0 || o.Ended > f.Began {
@@ -47,16 +53,14 @@ func Overlaps(w *World) int {
 
 // InjectError returns what Inject would fail a world with that has one node.
 func InjectError(t *testing.T, f Fault) string {
-	t.Helper()
-	message := ""
-	Config{Runs: 1}.Test(t, func(w *World) {
+	p, _ := programOf(t, Config{Runs: 1}, func(w *World) {
 		w.Node("a", func(context.Context, *Node) error { return nil })
-		message = "no error"
-		if err := w.inject([]Fault{f}); err != nil {
-			message = err.Error()
-		}
+		w.Inject(f)
 	})
-	return message
+	if f := p.Run(plan.Case{}, worker.Options{}).Failure; f != nil {
+		return strings.TrimPrefix(f.Message, "sim: Inject: ")
+	}
+	return "no error"
 }
 
 // SmallerValues makes the drawn values of failures simpler. It returns the schedule hashes of the
@@ -64,62 +68,58 @@ func InjectError(t *testing.T, f Fault) string {
 func SmallerValues(t *testing.T, fn func(*World)) (during, later []uint64) {
 	p, seeds := programOf(t, Config{Runs: 10}, fn)
 	for _, seed := range seeds {
-		o := p.run(plan.Case{Seed: seed}, how{})
-		if o.failure == nil {
+		o := p.Run(plan.Case{Seed: seed}, worker.Options{})
+		if o.Failure == nil {
 			continue
 		}
 		var cases []plan.Case
-		p.Simplify(o.detail().Case, new(sync.Mutex), func(c plan.Case) bool {
-			got := p.run(c, how{})
+		p.Simplify(o.Detail().Case, new(sync.Mutex), func(c plan.Case) bool {
+			got := p.Run(c, worker.Options{})
 			cases = append(cases, c)
-			during = append(during, got.result.Hash)
-			return got.failure != nil && got.failure.site == o.failure.site
+			during = append(during, uint64(got.Schedule))
+			return got.Failure != nil && got.Failure.Site == o.Failure.Site
 		})
 		for _, c := range cases {
-			later = append(later, p.run(c, how{}).result.Hash)
+			later = append(later, uint64(p.Run(c, worker.Options{}).Schedule))
 		}
 	}
 	return during, later
 }
 
-func programWithoutRunner(t *testing.T, c Config, fn func(*World)) *program {
-	r := newReferences(c.startOf(plan.Case{}), nil, nil)
-	return &program{t: t, config: c, fn: fn, references: r, byStart: map[time.Time]*references{r.start: r}}
-}
-
 // programOf returns a test's function and its seeds, after the run that fills caches.
-func programOf(t *testing.T, config Config, fn func(*World)) (*program, []uint64) {
-	c, err := config.validate()
+func programOf(t *testing.T, c Config, fn func(*World)) (runner.Program, []uint64) {
+	p, err := engine.NewProgram(t, c.plain(), funcOf(fn), func(text string) { t.Error(text) })
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := programWithoutRunner(t, c, fn)
-	p.warn = func(text string) { t.Error(text) }
 	var seeds []uint64
-	for i := range c.Runs {
+	for i := range cmp.Or(c.Runs, search.FirstSeeds) {
 		seeds = append(seeds, prng.Worlds(c.Seed, t.Name()).Num(uint64(i)).Uint64())
 	}
-	p.run(plan.Case{Seed: seeds[0]}, how{})
+	p.Run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	return p, seeds
 }
 
 // RunsWithValuesGiven returns the schedule hashes of worlds as they were drawn, and with the values
 // of every nth draw of its clients given as a failure file gives them.
 func RunsWithValuesGiven(t *testing.T, config Config, every []int, fn func(*World)) (drawn []uint64, given [][]uint64) {
-	p, seeds := programOf(t, config, fn)
+	p, seeds := programOf(t, config, func(w *World) {
+		fn(w)
+		w.Error("only a world that fails lists its values")
+	})
 	given = make([][]uint64, len(every))
 	for _, seed := range seeds {
-		o := p.run(plan.Case{Seed: seed}, how{})
-		drawn = append(drawn, o.result.Hash)
+		o := p.Run(plan.Case{Seed: seed}, worker.Options{})
+		drawn = append(drawn, uint64(o.Schedule))
 		for i, n := range every {
-			c := o.input
-			c.Chosen, c.Ops = true, o.world.work.done(o.world, math.MaxInt64)
+			c := o.Case
+			c.Chosen, c.Ops = true, o.Detail().Case.Clone().Ops
 			for k := range c.Ops {
 				for j := range c.Ops[k].Draws {
 					c.Ops[k].Draws[j].Fixed = (k+j)%n == 0
 				}
 			}
-			given[i] = append(given[i], p.run(c, how{}).result.Hash)
+			given[i] = append(given[i], uint64(p.Run(c, worker.Options{}).Schedule))
 		}
 	}
 	return drawn, given
@@ -127,24 +127,33 @@ func RunsWithValuesGiven(t *testing.T, config Config, every []int, fn func(*Worl
 
 // Worlds returns the seeds of a test, and a function that runs a world of it. That function also
 // returns the themes that the storms have drawn.
-func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, worker.Options) (*pool.Outcome, []string)) {
-	p, seeds := programOf(t, config, fn)
+func Worlds(
+	t *testing.T, config Config, fn func(*World),
+) ([]uint64, func(plan.Case, worker.Options) (*pool.Outcome, []string)) {
+	var latest *World
+	p, seeds := programOf(t, config, func(w *World) {
+		latest = w
+		fn(w)
+	})
 	return seeds, func(c plan.Case, h worker.Options) (*pool.Outcome, []string) {
-		o := p.run(c, how{Options: h})
-		return o.report(), o.world.injector.Themes()
+		o := p.Run(c, h)
+		return o, injectorOf(latest).Themes()
 	}
 }
 
 // ConfigError returns what is wrong with a configuration.
 func ConfigError(c Config) error {
-	_, err := c.validate()
+	_, err := engine.NewProgram(nil, c.plain(), api.Func{}, nil)
 	return err
 }
 
 // Warnings runs one world, and returns what the user is warned of.
 func Warnings(t *testing.T, fn func(*World)) (warnings []string) {
-	p, seeds := programOf(t, Config{Runs: 1}, func(*World) {})
-	p.fn, p.warn = fn, func(text string) { warnings = append(warnings, text) }
-	p.run(plan.Case{Seed: seeds[0]}, how{})
+	_, seeds := programOf(t, Config{Runs: 1}, func(*World) {})
+	p, err := engine.NewProgram(t, api.Config{}, funcOf(fn), func(text string) { warnings = append(warnings, text) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.Run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	return warnings
 }

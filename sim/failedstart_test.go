@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -77,11 +78,11 @@ api could not find these \(likeliest cause first\):
 		"error": func(w *sim.World) { w.Node("api", missingThen(func() {})) },
 		"panic": func(w *sim.World) { w.Node("api", missingThen(func() { panic("no luck") })) },
 		"crash loop": func(w *sim.World) {
-			contain(w, control.Container{Restart: control.RestartAlways}, exits)
+			contain(w, control.Container{Restart: api.RestartAlways}, exits)
 			w.Heal()
 		},
 		"crash loop that the test notices": func(w *sim.World) {
-			contain(w, control.Container{Restart: control.RestartAlways}, exits)
+			contain(w, control.Container{Restart: api.RestartAlways}, exits)
 			w.Run(time.Minute)
 			w.Fatal("no response")
 		},

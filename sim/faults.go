@@ -2,87 +2,48 @@ package sim
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/stack/container"
-	"github.com/terrella-go/terrella/internal/world/control"
-	"github.com/terrella-go/terrella/internal/world/faults"
-	"github.com/terrella-go/terrella/internal/world/kernel"
-	"github.com/terrella-go/terrella/internal/world/node"
+	"github.com/terrella-go/terrella/internal/world/api"
 )
 
 // A Fault is what [World.Inject] takes: a [Storm], a [Plan], or a [Role] to aim faults at.
-type Fault interface {
-	// inject adds its part to what a call of Inject does.
-	inject(w *World, call *injection) error
-}
-
-// An injection is what one call of Inject is given.
-type injection struct {
-	lines  []faults.Fault
-	storms []faults.Storm
-}
+type Fault interface{ plain() api.Fault }
 
 // A Plan is a list of faults, a line of text each, such as "crash b at 3.2s for 800ms". The file
 // docs/faults.md says how they are written. An element may hold several lines, such as the text of
 // a file. Blank lines are skipped.
 type Plan []string
 
-func (p Plan) inject(_ *World, call *injection) error {
-	lines, err := faults.ParseAll(p)
-	call.lines = append(call.lines, lines...)
-	return err
-}
+func (p Plan) plain() api.Fault { return api.Plan(p) }
 
 // A Role is held by some nodes, by the leader, say. A fault aimed at it strikes a node that holds
 // it when the fault begins, and waits if none does.
-type Role struct {
-	name  string
-	holds func(*Node) bool
-}
+type Role struct{ role api.Role }
 
 // Where returns the role of the nodes for which holds returns true. Plans write it @name. All
 // goroutines of the world wait while holds runs, so it may read without locks. It must not block.
-func Where(name string, holds func(*Node) bool) Role { return Role{name: name, holds: holds} }
-
-func (r Role) inject(w *World, _ *injection) error {
-	if r.name == "" || r.holds == nil {
-		return errors.New("a role needs a name and a function; make it by sim.Where")
-	}
-	w.addRole(r)
-	return nil
+func Where(name string, holds func(*Node) bool) Role {
+	return Role{api.Role{Name: name, Holds: callbackOf(holds)}}
 }
 
-func (w *World) addRole(r Role) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.roles[r.name] = r
-}
+func (r Role) plain() api.Fault { return r.role }
 
 // A Budget limits which nodes a [Storm] may harm.
-type Budget struct{ limit *faults.Limit }
+type Budget struct{ limit *api.Budget }
 
 // Minority allows fewer than half of the nodes, as many as a majority quorum survives.
 func Minority(nodes []*Node) Budget { return AtMost((len(nodes)-1)/2, nodes) }
 
 // AtMost allows so many of the nodes.
 func AtMost(most int, nodes []*Node) Budget {
-	return Budget{&faults.Limit{Machines: namesOf(nodes), Most: most}}
+	return Budget{&api.Budget{Machines: namesOf(nodes), Most: most}}
 }
 
 func namesOf(nodes []*Node) []string {
 	var names []string
 	for _, n := range nodes {
 		names = append(names, n.Name())
-	}
-	return names
-}
-
-func nodeNames(nodes []*node.Node) (names []string) {
-	for _, n := range nodes {
-		names = append(names, n.Name)
 	}
 	return names
 }
@@ -114,92 +75,53 @@ type Storm struct {
 	Duration time.Duration
 }
 
-// plain returns the storm as package faults knows it, and makes its roles known.
-func (s *Storm) plain(w *World) faults.Storm {
-	victims := namesOf(s.Nodes)
-	if s.Nodes == nil {
-		victims = nodeNames(w.usualVictims())
+func (s Storm) plain() api.Fault {
+	storm := api.Storm{
+		Nodes:      namesOf(s.Nodes),
+		UsualNodes: s.Nodes == nil,
+		Tolerate:   s.Tolerate.limit,
+		Damage:     s.Damage.limit,
+		Versions:   s.Versions,
+		Kinds:      s.Kinds,
+		Without:    s.Without,
+		Every:      s.Every,
+		Length:     s.Length,
+		MaxDrift:   s.MaxDrift,
+		Duration:   s.Duration,
 	}
-	servers := slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool { return !n.Server })
-	var aim []string
 	for _, r := range s.Aim {
-		w.addRole(r)
-		aim = append(aim, r.name)
+		storm.Aim = append(storm.Aim, r.role)
 	}
-	return faults.Storm{
-		Nodes: victims, Servers: nodeNames(servers), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
-		Aim: aim, Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
-		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: s.Duration,
-	}
-}
-
-// usualVictims returns the nodes of a storm that names none.
-func (w *World) usualVictims() []*node.Node {
-	return slices.DeleteFunc(w.nodes.Servers(), func(n *node.Node) bool {
-		c := container.Of(n)
-		return c != nil && (c.Finished() || c.Spared)
-	})
-}
-
-// holders returns the names of the nodes that hold a role.
-func (w *World) holders(r Role) (names []string) {
-	for _, n := range w.nodes.Servers() {
-		if r.holds(handleOf(n)) {
-			names = append(names, n.Name)
-		}
-	}
-	return names
-}
-
-func (s Storm) inject(w *World, call *injection) error {
-	call.storms = append(call.storms, s.plain(w))
-	return nil
+	return storm
 }
 
 // Version names a boot function for upgrades: w.Inject(sim.Plan{"upgrade a b c v2 at 10s"}).
 func (w *World) Version(name string, boot func(context.Context, *Node) error) {
-	if name == "" || boot == nil {
-		w.misused("Version needs a name and a boot function")
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.versions[name] = boot
+	w.engine.Version(name, bootOf(boot))
 }
 
 // Inject begins storms and schedules faults. A failure file holds them, and replaying it injects
 // them instead of those given here. Faults that make no sense fail the world.
-//
-//go:noinline
 func (w *World) Inject(list ...Fault) {
-	if w.branch != nil && w.injector.Calls() == 0 {
-		w.branch.offer()
+	var plain []api.Fault
+	for _, f := range list {
+		plain = append(plain, f.plain())
 	}
-	// The function below would bear its caller's name if this one were inlined, and be blamed for
-	// faults without sense. However many faults there are, and whether they are drawn or given,
-	// what follows comes at the same time.
-	kernel.Unmarked(w.input.Seed, func() {
-		if err := w.inject(list); err != nil {
-			w.misused("Inject: %v", err)
-		}
-	})
+	w.engine.Inject(plain...)
 }
 
-func (w *World) inject(list []Fault) error {
-	var call injection
-	for _, f := range list {
-		if err := f.inject(w, &call); err != nil {
-			return err
-		}
+// Heal ends all faults: those of storms and plans, what the test did to the network, and pauses.
+// Nodes that are down start again. If a server with the option services.Platform is failing over, Heal
+// waits until that is done.
+func (w *World) Heal() { w.engine.Heal() }
+
+// HealSome heals a majority of the nodes, drawn from the seed, and returns it. The others stay as
+// they are until [World.Heal]. No further fault begins. Without arguments it draws from all nodes
+// except clients.
+func (w *World) HealSome(nodes ...*Node) []*Node {
+	var among []api.Node
+	for _, n := range nodes {
+		among = append(among, n.engine)
 	}
-	if len(call.lines)+len(call.storms) > 0 {
-		w.nodes.SetHealed(false)
-	}
-	if w.injector.Calls() == 0 {
-		for _, c := range w.containers.All() {
-			if n := w.nodes.Named(c.Name); c.SettlesBeforeFaults && n.Running() {
-				control.OfNode(n.Handle.(*Node)).Settle()
-			}
-		}
-	}
-	return w.injector.Inject(call.lines, call.storms)
+	return nodesOf(w.engine.HealSome(among...))
 }

@@ -2,24 +2,15 @@ package sim
 
 import (
 	"context"
-	"fmt"
-	"os"
 
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/stack/container"
-	"github.com/terrella-go/terrella/internal/world/kernel"
-	"github.com/terrella-go/terrella/internal/world/machine/goproc"
-	"github.com/terrella-go/terrella/internal/world/node"
+	"github.com/terrella-go/terrella/internal/world/api"
 	simnet "github.com/terrella-go/terrella/net"
 )
 
 // A Node is a simulated machine: process, network interface, disk and clock.
-type Node struct {
-	world *World
-	node  *node.Node
-	done  context.Context // of a client; it ends when that is to do no more
-}
+type Node struct{ engine api.Node }
 
 // Node adds a machine and calls boot on it in a new goroutine, now and after each restart. Other
 // nodes dial it by its name. The context ends when the node is asked to stop. Goroutines that boot
@@ -27,155 +18,102 @@ type Node struct {
 // returns afterwards is only logged, so it may end with return server.Serve(l). Boot may begin
 // before Node returns, so set what it reads first.
 func (w *World) Node(name string, boot func(context.Context, *Node) error) *Node {
-	if boot == nil {
-		w.misused("node %q has no boot function", name)
-	}
-	n := w.addNode(node.Options{Name: name})
-	n.start(node.Launch{Boot: n.bind(boot)})
-	return n
+	return nodeOf(w.engine.Node(name, bootOf(boot)))
 }
 
 // Program adds a machine that runs a program as it is, now and after each restart: main is its main
 // function, and os.Args are name and args. The process ends when main returns. [Node.Stop] sends
 // SIGTERM, which ends a program that does not handle it.
 func (w *World) Program(name string, main func(), args ...string) *Node {
-	if main == nil {
-		w.misused("program %q has no main function", name)
-	}
-	n := w.addNode(node.Options{Name: name})
-	n.start(launchOf(main, append([]string{name}, args...)))
-	return n
+	return nodeOf(w.engine.Program(name, main, args...))
 }
 
-// launchOf returns how a node runs a main function.
-func launchOf(main func(), args []string) node.Launch {
-	return node.Launch{Args: args, Program: true, Boot: func(context.Context) error {
-		main()
-		if goproc.Hosted {
-			os.Exit(0) // ends all goroutines of the process
-		}
-		return nil
-	}}
+// Main is [World.Program] for a main package, named by its directory or its import path: "./cmd/api". A
+// directory is seen from the test, or else from the root of its module. Each process runs the init
+// functions of its own imports only.
+//
+// A version may follow. "./cmd/api@HEAD~1" and "./cmd/api@v1.4.0" are revisions of the git repository.
+// "example.com/tool@v1.2.3" is a release, as for go install. Each has the libraries of its own go.mod.
+//
+// The first time that a test asks for a program, the test binary is linked with it, and all its tests start again.
+// Later runs have it at once. See https://github.com/terrella-go/terrella/blob/main/docs/stacks.md.
+func (w *World) Main(name, program string, args ...string) *Node {
+	return nodeOf(w.engine.Main(name, program, args...))
+}
+
+// Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets, files, clocks,
+// random numbers, threads and children are the world's, and its output is the node's log. A name without a slash is
+// looked for on the PATH. It needs Linux; see https://github.com/terrella-go/terrella/blob/main/docs/servers.md.
+//
+// The program starts when all goroutines next wait. What the test writes to [Node.Disk] until then is
+// there, and survives a crash. [Node.Stop] sends SIGTERM. An exit code other than 0 fails the world.
+func (w *World) Exec(name, program string, args ...string) *Node {
+	return nodeOf(w.engine.Exec(name, program, args...))
 }
 
 // Client adds a node, called client1, client2 and so on, and calls run on it in a new goroutine.
 // Faults do not strike clients unless a plan names them. The context ends with [World.Run].
 func (w *World) Client(run func(context.Context, *Node)) *Node {
-	if run == nil {
-		w.misused("a client has no function")
-	}
-	w.mu.Lock()
-	w.clients.count++
-	name, ctx := fmt.Sprintf("client%d", w.clients.count), w.clients.context
-	w.mu.Unlock()
-	n := w.addNode(node.Options{Name: name, Client: true})
-	n.done = ctx
-	n.start(node.Launch{Boot: func(own context.Context) error {
-		w.clients.began.Store(true)
-		kernel.IsClient()
-		own, cancel := context.WithCancel(own)
-		context.AfterFunc(ctx, cancel)
-		run(own, n)
-		return nil
-	}})
-	return n
-}
-
-// addNode adds a node that has no process yet.
-func (w *World) addNode(o node.Options) *Node {
-	n := &Node{world: w}
-	o.Handle, o.Clock = n, w.newClock()
-	n.node = w.nodes.New(o)
-	w.nodes.Add(n.node)
-	return n
-}
-
-// handleOf returns a node as the test knows it. N may be nil.
-func handleOf(n *node.Node) *Node {
-	if n == nil {
-		return nil
-	}
-	return n.Handle.(*Node)
-}
-
-// start starts the first process of a node that has no container.
-func (n *Node) start(l node.Launch) {
-	l.Enter = func() { n.world.initialize() }
-	n.node.Start(l)
-}
-
-// bind returns a boot function for this node.
-func (n *Node) bind(boot func(context.Context, *Node) error) func(context.Context) error {
-	return func(ctx context.Context) error { return boot(ctx, n) }
+	return nodeOf(w.engine.Client(clientOf(run)))
 }
 
 // Name returns the node's name.
-func (n *Node) Name() string { return n.node.Name }
+func (n *Node) Name() string { return n.engine.Name() }
 
 // World returns the world that the node is in.
-func (n *Node) World() *World { return n.world }
+func (n *Node) World() *World { return worldOf(n.engine.World()) }
 
 // Net returns the node's network interface.
-func (n *Node) Net() *simnet.Host { return n.node.Host }
+func (n *Node) Net() *simnet.Host { return n.engine.Net() }
 
 // Incarnation counts the starts of the node's process, from 0.
-func (n *Node) Incarnation() int { return n.node.Incarnation() }
+func (n *Node) Incarnation() int { return n.engine.Incarnation() }
 
 // Running reports whether the node's process runs, paused or not.
-func (n *Node) Running() bool { return n.node.Running() }
+func (n *Node) Running() bool { return n.engine.Running() }
 
 // Clock returns the node's clock, which package time follows there.
-func (n *Node) Clock() *clock.Skewed { return n.node.Clock }
+func (n *Node) Clock() *clock.Skewed { return n.engine.Clock() }
 
 // Disk returns the node's disk. It outlives crashes; open files do not.
-func (n *Node) Disk() disk.FS { return n.node.Disk() }
+func (n *Node) Disk() disk.FS { return n.engine.Disk() }
+
+// Expose shows the value of state beside the node's events in recorded runs. All goroutines of the
+// world wait while it runs, so it may read without locks. It must not block. A restart ends the
+// registration.
+func (n *Node) Expose(state func() any) { n.engine.Expose(state) }
 
 // MarkExternal says that the node stands for an outside service, such as a payment provider, which
 // may be slow or unreachable but never forgets. Faults still pause it, slow it down and harm its
 // network. None ends its process, or harms its disk or its clock. Call it before [World.Inject].
-func (n *Node) MarkExternal() {
-	kernel.Unmarked(0, func() {
-		if !n.node.IsExternal() && n.world.injector.InStorm(n.Name()) {
-			n.world.misused("node %q is in a storm already; call MarkExternal before Inject", n.Name())
-		}
-		n.node.MarkExternal()
-	})
-}
+func (n *Node) MarkExternal() { n.engine.MarkExternal() }
 
 // Crash is a power failure. No instruction of the node runs any more, deferred functions included.
 // Its disk keeps what was synced and, of the rest, what the seed decides. Crash does not return on
 // the node itself. Services of a compose file that share a volume with the node go down too, and
 // come back when it is restarted.
-func (n *Node) Crash() { n.node.Crash() }
+func (n *Node) Crash() { n.engine.Crash() }
 
 // Kill ends the node's process as SIGKILL does. Peers see resets, and the disk keeps all that was
 // written.
-func (n *Node) Kill() { n.node.Kill() }
+func (n *Node) Kill() { n.engine.Kill() }
 
 // Stop ends the context of the boot function, sends the process SIGTERM, and waits until it ends.
 // After ten seconds of virtual time it kills the process. A node can't stop itself.
-func (n *Node) Stop() { n.node.Stop() }
+func (n *Node) Stop() { n.engine.Stop() }
 
 // Restart kills the node's process if it runs, and starts another.
-func (n *Node) Restart() { n.node.Restart() }
+func (n *Node) Restart() { n.engine.Restart() }
 
 // Pause stops the node's process until [Node.Resume], as SIGSTOP does. A node can't pause itself.
-func (n *Node) Pause() { n.node.Pause() }
+func (n *Node) Pause() { n.engine.Pause() }
 
 // Resume ends a pause.
-func (n *Node) Resume() { n.node.Resume() }
+func (n *Node) Resume() { n.engine.Resume() }
 
 // Upgrade stops the node and starts it with another boot function, which it keeps.
-func (n *Node) Upgrade(boot func(context.Context, *Node) error) {
-	n.Stop()
-	n.setBoot(boot)
-	n.Restart()
-}
+func (n *Node) Upgrade(boot func(context.Context, *Node) error) { n.engine.Upgrade(bootOf(boot)) }
 
-func (n *Node) setBoot(boot func(context.Context, *Node) error) {
-	if c := container.Of(n.node); c != nil {
-		c.SetBoot(n.bind(boot))
-	} else {
-		n.node.SetBoot(n.bind(boot))
-	}
-}
+// UpgradeTo stops a node of [World.Main] or [World.Deploy], and starts it with another program, which it keeps.
+// Its arguments and its disk stay. A node that is down gets the program when it is back.
+func (n *Node) UpgradeTo(program string) { n.engine.UpgradeTo(program) }

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 type step struct {
@@ -195,7 +196,7 @@ func patchedGo(w io.Writer, dir string, args ...string) error {
 	}
 	// No debugger reads the binaries that these tests build for themselves.
 	env := slices.Concat(t.Env(), environment(dir), []string{toolchain.NoDWARF})
-	return runGo(w, dir, env, t.Command, args)
+	return runGo(w, dir, env, t.Command, append([]string{args[0]}, gotest.WithEngine(args[1:], "")...))
 }
 
 // runGo runs a go command. It first compiles the packages of that command with the settings that make compilers
@@ -203,7 +204,7 @@ func patchedGo(w io.Writer, dir string, args ...string) error {
 func runGo(w io.Writer, dir string, env []string, name string, args []string) error {
 	compile := []string{"list", "-e", "-export", "-buildvcs=false", fmt.Sprint("-test=", args[0] == "test")}
 	for _, arg := range args {
-		if arg == "-race" || strings.HasPrefix(arg, "./") {
+		if arg == "-race" || strings.HasPrefix(arg, "-tags=") || strings.HasPrefix(arg, "./") {
 			compile = append(compile, arg)
 		}
 	}

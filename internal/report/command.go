@@ -11,6 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
@@ -65,8 +66,8 @@ var goTest = sync.OnceValue(func() string {
 		command += " -race"
 	}
 	for _, s := range info.Settings {
-		if s.Key == "-tags" && s.Value != "" {
-			command += " -tags=" + s.Value
+		if tags := gotest.UsersTags(s.Value); s.Key == "-tags" && tags != "" {
+			command += " -tags=" + tags
 		}
 	}
 	return command

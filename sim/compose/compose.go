@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -239,8 +240,8 @@ func (s *Stack) container(r *running) control.Container {
 	if r.real != nil && !r.job {
 		c.Storage = r.login.Storage
 	}
-	if s.options.restart && c.Restart == control.RestartNever {
-		c.Restart = control.RestartOnFailure
+	if s.options.restart && c.Restart == api.RestartNever {
+		c.Restart = api.RestartOnFailure
 	}
 	for _, v := range r.Inherited {
 		job := s.find(v.Service)
@@ -286,7 +287,7 @@ func (s *Stack) replace(r *running, start func(string) *sim.Node) *sim.Node {
 // await returns when a node of a service is ready.
 func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
 	// A restart policy does nothing for an unhealthy container. But Docker gives up on one only if others wait for it.
-	waitsOn := patient || r.container.Restart != control.RestartNever && !s.isAwaited(r, healthy)
+	waitsOn := patient || r.container.Restart != api.RestartNever && !s.isAwaited(r, healthy)
 	switch {
 	case r.job:
 		err = awaitEnd(s.world, n)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -64,7 +65,7 @@ func (s *service) awaitHealth(w *sim.World, n *sim.Node, patient bool) error {
 		if err == nil {
 			return nil
 		}
-		restarts := s.container.Restart != control.RestartNever && !n.Running()
+		restarts := s.container.Restart != api.RestartNever && !n.Running()
 		if now := n.Incarnation(); now != starts || restarts { // each restart begins the count anew
 			since, starts = w.Now(), now
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/internal/stack/docker"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -48,7 +49,7 @@ func (i Integration) Existing(t *testing.T, test func(*testing.T)) {
 		i.Config.MaxTime = 2*patience + time.Minute
 	}
 	variables := sync.OnceValues(o.testVariables)
-	control.Integration(i.Config, t, test, o.probe, o.earlier, func(w any) control.Servers {
+	control.Integration(t, api.Public.Config(i.Config), test, o.probe, o.earlier, func(w any) control.Servers {
 		return &servers{Integration: i, world: w.(*sim.World), options: o, variables: variables, extra: extra}
 	})
 }

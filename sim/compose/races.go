@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/serial/overlap"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -25,7 +26,7 @@ func (i Integration) races(t *testing.T, tests []string) {
 	begin := func(w any) control.Servers {
 		return &servers{Integration: i, world: w.(*sim.World), options: o, variables: variables, calm: true}
 	}
-	control.Races(i.Config, t, tests, begin, func(w, suite any) {
-		overlap.Run(w.(*sim.World), suite.(control.Suite[*sim.Node]))
+	control.Races(t, api.Public.Config(i.Config), tests, begin, func(w any, suite control.Suite) {
+		overlap.Run(w.(*sim.World), suite)
 	})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/stack"
 	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 )
 
@@ -40,7 +41,7 @@ var clients = map[string][]string{
 	"minio/mc": {"mc"}, "bitnami/minio-client": {"mc"}, "migrate/migrate": {"migrate"},
 }
 
-var policies = map[string]control.Restart{"on-failure": control.RestartOnFailure, "always": control.RestartAlways}
+var policies = map[string]api.Restart{"on-failure": api.RestartOnFailure, "always": api.RestartAlways}
 
 // newService returns a service that has what does not depend on its image.
 func newService(from *stack.Service) *service {

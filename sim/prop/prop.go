@@ -14,22 +14,22 @@
 // the source as well, so that a campaign can tell which checks were never come to.
 package prop
 
-import "github.com/terrella-go/terrella/sim/internal/hook"
+import "github.com/terrella-go/terrella/internal/world/hooks/props"
 
 // Always fails the world if the condition does not hold. The details, keys and values in turn, are reported.
-func Always(holds bool, name string, details ...any) { check(hook.Always, name, holds, details) }
+func Always(holds bool, name string, details ...any) { check(props.Always, name, holds, details) }
 
 // Sometimes asks that the condition holds at least once in all worlds of a campaign.
-func Sometimes(holds bool, name string, details ...any) { check(hook.Sometimes, name, holds, details) }
+func Sometimes(holds bool, name string, details ...any) { check(props.Sometimes, name, holds, details) }
 
 // Reachable asks that it is called at least once in all worlds of a campaign.
-func Reachable(name string, details ...any) { check(hook.Reachable, name, true, details) }
+func Reachable(name string, details ...any) { check(props.Reachable, name, true, details) }
 
 // Unreachable fails the world.
-func Unreachable(name string, details ...any) { check(hook.Unreachable, name, false, details) }
+func Unreachable(name string, details ...any) { check(props.Unreachable, name, false, details) }
 
-func check(kind hook.Kind, name string, holds bool, details []any) {
-	if h := hook.Installed.Load(); h != nil {
+func check(kind props.Kind, name string, holds bool, details []any) {
+	if h := props.Installed.Load(); h != nil {
 		h.Check(kind, name, holds, details)
 	}
 }
@@ -40,7 +40,7 @@ func check(kind hook.Kind, name string, holds bool, details []any) {
 // seed, until the storm ends; elsewhere it fires where a plan says so, by a line such as "fire
 // before-ack at 2nd visit of b". A point that has fired is part of the world's plan.
 func Fault(name string) bool {
-	h := hook.Installed.Load()
+	h := props.Installed.Load()
 	return h != nil && h.Fault(name)
 }
 
@@ -54,6 +54,6 @@ func Fault(name string) bool {
 //
 // Give each mark a name of its own, as a constant.
 func Mutate(name string) bool {
-	h := hook.Installed.Load()
+	h := props.Installed.Load()
 	return h != nil && h.Mutate(name)
 }

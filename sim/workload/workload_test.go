@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/sim"
@@ -84,7 +85,7 @@ func TestWorkloadsRunSideBySide(t *testing.T) {
 
 // A lenient world notes the properties that fail, and lets its test pass.
 type lenient struct {
-	control.World[*sim.Node]
+	control.Inside
 	seen map[string]string
 }
 
@@ -98,7 +99,7 @@ func broken(t *testing.T, wanted []string, world func(*sim.World)) map[string]st
 	seen := make(map[string]string)
 	convert := control.ConvertWorld
 	defer func() { control.ConvertWorld = convert }()
-	control.ConvertWorld = func(w any) any { return lenient{convert(w).(control.World[*sim.Node]), seen} }
+	control.ConvertWorld = func(w api.World) control.Inside { return lenient{convert(w), seen} }
 	missing := func(property string) bool { return seen[property] == "" }
 	for seed := uint64(0); seed < 200 && slices.ContainsFunc(wanted, missing); seed++ {
 		sim.Config{Runs: 1, Seed: seed}.Test(t, world)

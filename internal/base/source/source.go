@@ -25,7 +25,8 @@ const library = "vendor/"
 // Stacks are printed without them.
 func Machinery(fn string) bool {
 	if own, ok := strings.CutPrefix(strings.TrimPrefix(fn, library), module); ok {
-		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.", "internal/world/kernel.",
+		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.",
+			"internal/world/api.", "internal/world/engine.", "internal/world/control.World[", "internal/world/kernel.",
 			"internal/world/node.", "internal/stack/container.", "internal/world/record.", "internal/world/place.",
 			"internal/stack/docker.", "internal/serial/scenario.", "internal/serial/overlap.", "internal/stack/image.(*SQL).",
 			"internal/world/faults.", "internal/world/machine.", "internal/world/machine/")

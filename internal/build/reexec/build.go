@@ -68,7 +68,7 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	cmd := o.build(tc.Command, built, overlay...)
+	cmd := o.build(tc.Command, built, append(overlay, o.built.tagsWithEngine())...)
 	cmd.Env = toolchain.ForCompilers(append(cmd.Env, tc.Env()...))
 	cmd.Env = append(cmd.Env, o.linkerEnv()...)
 	if out, err := progress.Run(cmd); err != nil && programs != nil {

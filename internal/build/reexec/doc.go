@@ -15,6 +15,12 @@
 // Where tests are to run in a Linux container, the second build happens there, and this process only waits
 // for it (container.go).
 //
+// # The engine
+//
+// The first binary never runs a world, so package sim links its engine only if a build tag says so, and the second
+// build adds that tag. The go command keeps results by the first binary, so it is told of the engine's source
+// (sources.go).
+//
 // # Programs
 //
 // World.Main needs a main package in the test binary, but only a running test can say which one. So a

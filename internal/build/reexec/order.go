@@ -6,8 +6,10 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/build/launcher"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // An order tells the container how go test has built a test.
@@ -49,7 +51,7 @@ func ownOrder() *order {
 }
 
 func (how *order) origin() *origin {
-	return &origin{command: "go", dir: how.Dir, flags: how.Flags, what: how.What, ordered: true}
+	return &origin{command: "go", dir: how.Dir, flags: how.Flags, what: how.What, built: how.Built, ordered: true}
 }
 
 func thisBuild() (b buildRecord) {
@@ -67,6 +69,17 @@ func thisBuild() (b buildRecord) {
 	return b
 }
 
+// tagsWithEngine returns the flag -tags for the second build.
+func (b buildRecord) tagsWithEngine() string {
+	tags := ""
+	for _, flag := range b.Flags {
+		if value, ok := strings.CutPrefix(flag, "-tags="); ok {
+			tags = value
+		}
+	}
+	return "-tags=" + gotest.AddTag(tags, gotest.EngineTag)
+}
+
 // checkOrder returns an error if this test has moved into the container, and has lost a flag on the way. Only the first
 // process checks, because its workers may be instrumented builds.
 func checkOrder() error {
@@ -78,6 +91,9 @@ func checkOrder() error {
 
 func (how *order) check(second buildRecord) error {
 	for _, flag := range how.Built.Flags {
+		if strings.HasPrefix(flag, "-tags=") {
+			flag = how.Built.tagsWithEngine()
+		}
 		if !slices.Contains(second.Flags, flag) {
 			return fmt.Errorf("this test was built with %q, and its build in the container lacks that flag; "+
 				"use terrella test, which passes all arguments on", flag)

@@ -23,6 +23,7 @@ type origin struct {
 	env     []string           // its environment; nil is that of this process
 	flags   []string           // its flags that say what the binary is made of
 	what    []string           // the package, or its files, as arguments
+	built   buildRecord        // what it has noted in the binary
 	by      *processes.Process // the go command, if it runs this test; nil if somebody else does
 	userDir string             // where the user has typed go test -C; "" without that flag
 	ordered bool               // a test outside of this container has told all that
@@ -34,7 +35,7 @@ func trace(args []string) (*origin, error) {
 	if !ok {
 		return nil, errors.New("this test binary does not tell of which package it is")
 	}
-	o := &origin{what: []string{strings.TrimSuffix(info.Path, ".test")}}
+	o := &origin{what: []string{strings.TrimSuffix(info.Path, ".test")}, built: thisBuild()}
 	var err error
 	switch p, ok := goTest(args); {
 	case ok:

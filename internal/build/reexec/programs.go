@@ -123,7 +123,8 @@ func (o *origin) overlay(tc *toolchain.Toolchain, programs []link.Program, dir s
 		cmd.Env = append(cmd.Environ(), append(tc.Env(), "PWD="+dir)...)
 		return cmd
 	}
-	overlay, err := link.Build{Go: goCommand, Dir: began.dir, Flags: o.flags}.Overlay(programs)
+	flags := append(slices.Clip(o.flags), o.built.tagsWithEngine())
+	overlay, err := link.Build{Go: goCommand, Dir: began.dir, Flags: flags}.Overlay(programs)
 	if err != nil {
 		return nil, err
 	}

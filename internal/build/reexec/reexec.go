@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,7 +30,13 @@ const rebuiltEnv = "TERRELLA_REBUILT"
 //
 // It also returns on a release of Go that can't be patched, so that the tests without worlds still run. The others
 // have to ask [Unpatched].
-func Init() {
+func Init() { begin(true) }
+
+// RebuildWithEngine is Init for a binary that lacks the engine of package sim, and so has to be built again even if it
+// has the patched runtime.
+func RebuildWithEngine() { begin(false) }
+
+func begin(isComplete bool) {
 	if !testing.Testing() {
 		return
 	}
@@ -40,16 +47,19 @@ func Init() {
 	moveIntoContainer()
 	original, rebuilt := os.LookupEnv(rebuiltEnv)
 	switch version := patched.Version(); {
+	case version == toolchain.Version() && !isComplete: // GOFLAGS may have lost the tag of terrella env
+		fail(become(os.Args))
 	case version == toolchain.Version():
+		wasRebuilt = wasRebuilt || rebuilt
 		os.Unsetenv(rebuiltEnv) // for processes that the tests start
 		os.Unsetenv(toldEnv)
 		cache.UseProgram()
 		if !rebuilt && !link.Done() && link.Wanted(began.dir) != nil && byGo(os.Args) {
 			fail(become(os.Args))
 		}
-		if rebuilt && original != identity() && !link.Done() {
+		if rebuilt && !isBuiltLike(original) && !link.Done() {
 			fail(fmt.Errorf("this test was built a second time, with the patched runtime, "+
-				"and is not the same any more:\nit was %s\nand is %s\n%s", original, identity(), remedy))
+				"and is not the same any more:\nit was %s\nand is %s\n%s", oneLine(original), oneLine(identity()), remedy))
 		}
 	case rebuilt:
 		fail(fmt.Errorf("this test was built with the patched runtime, and does not have it: "+
@@ -102,14 +112,29 @@ func fail(err error) {
 const exitEnvironment = 3
 
 // identity returns what the go command has noted in this binary: the package, the modules with
-// their versions, and most flags.
+// their versions, and most flags. The engine's tag makes no difference to it.
 func identity() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "of unknown origin"
 	}
-	return strings.Join(strings.Fields(info.String()), " ")
+	info.Settings = slices.DeleteFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-tags" })
+	return info.String() + thisBuild().tagsWithEngine() + "\n"
 }
+
+// isBuiltLike reports whether this binary has all of another identity. It may have more, since the engine brings
+// modules of its own.
+func isBuiltLike(original string) bool {
+	own := slices.Collect(strings.Lines(identity()))
+	for line := range strings.Lines(original) {
+		if !slices.Contains(own, line) {
+			return false
+		}
+	}
+	return true
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // become builds the patched binary and turns this process into it. It returns only in failure.
 func become(args []string) error {

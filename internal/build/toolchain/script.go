@@ -11,6 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 var scriptSuffix = map[string]string{"windows": ".bat"}[runtime.GOOS]
@@ -48,9 +49,25 @@ case $subcommand:$GOARCH in build:* | install:* | *:%s)
 	exec %s "$@"
 esac
 `, strings.Join(unneededArchitectures(), " | *:"), quote(t.From.Root), quote(t.From.command()))
+	fmt.Fprintf(&b, addEngineTag, gotest.EngineTag)
 	fmt.Fprintf(&b, "export GOROOT=%s GOTOOLCHAIN=local\nexec %s \"$@\"\n", quote(t.Root), quote(t.Command))
 	return b.Bytes()
 }
+
+// addEngineTag is gotest.WithEngine for the script. A flag -tags replaces the tags that terrella env has put into
+// GOFLAGS, and a test without the engine would build itself again, which no debugger can follow.
+const addEngineTag = `previous=
+for arg do
+	shift
+	case $previous:$arg in
+	-args:*) ;;
+	-tags:*' '* | --tags:*' '* | *:-tags=*' '* | *:--tags=*' '*) arg="$arg %[1]s" ;;
+	-tags:* | --tags:* | *:-tags=* | *:--tags=*) arg=$arg,%[1]s ;;
+	esac
+	case $previous:$arg in -args:* | *:-args | *:--args) previous=-args ;; *:-*) previous=$arg ;; *) previous= ;; esac
+	set -- "$@" "$arg"
+done
+`
 
 func (t *Toolchain) batch() []byte {
 	return fmt.Appendf(nil, "@echo off\r\nset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION=\r\n"+

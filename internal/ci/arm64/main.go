@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 const (
@@ -127,7 +128,7 @@ func compile(tests string) error {
 	if err != nil {
 		return err
 	}
-	build := exec.Command(tc.Command, append([]string{"test", "-c", "-vet=off", "-o", tests + "/"}, tested...)...)
+	build := exec.Command(tc.Command, append([]string{"test", "-c", "-vet=off", "-o", tests + "/"}, gotest.WithEngine(tested, "")...)...)
 	build.Env = append(append(os.Environ(), tc.Env()...), "GOOS=linux", "GOARCH=arm64", "CGO_ENABLED=0")
 	return show(build)
 }

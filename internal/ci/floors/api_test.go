@@ -145,7 +145,12 @@ func (s *search) in(t types.Type) (found string) {
 			return nil
 		})
 	case *types.Interface:
-		return first(t.NumMethods(), func(i int) types.Type { return t.Method(i).Type() })
+		return first(t.NumMethods(), func(i int) types.Type {
+			if m := t.Method(i); m.Exported() {
+				return m.Type()
+			}
+			return nil
+		})
 	case *types.Signature:
 		params := t.TypeParams()
 		return first(params.Len(), func(i int) types.Type { return params.At(i).Constraint() }) +

@@ -149,7 +149,8 @@ func forbidden(r *rule, name string) string {
 	if name == "testing" || strings.HasPrefix(name, "testing/") {
 		switch r.folder {
 		case "sim", "sim/compose", "internal/search/runner", "internal/build/reexec", "internal/build/existing",
-			"internal/build/images/imagetest", "sim/workload", "internal/setup/probe":
+			"internal/build/images/imagetest", "sim/workload", "internal/setup/probe",
+			"internal/world/api", "internal/world/engine", "internal/world/control":
 			return ""
 		}
 		return "only what is used from tests imports testing"

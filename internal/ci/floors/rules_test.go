@@ -52,7 +52,8 @@ var rules = []rule{
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/build/toolchain/gotest", "", "it only reads command lines"},
-	{"internal/build/toolchain", "base/cache base/orphans base/processes base/project base/shell base/wholefile",
+	{"internal/build/toolchain", "base/cache base/orphans base/processes base/project base/shell base/wholefile " +
+		"toolchain/gotest",
 		"it works on a toolchain, not in a world"},
 	{"internal/build/reexec/link", "base/cache base/golist base/inputs base/outside base/project base/subprocess " +
 		"base/orphans base/wholefile kernel/patched", "it is given a go command, and builds no test"},
@@ -176,6 +177,7 @@ var rules = []rule{
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/search/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
 	{"internal/report", "base/outside base/prng base/shell base/source base/wholefile cover faults kernel plan " +
+		"toolchain/gotest " +
 		"runner/catalogue runner/options search/pool trace explain/story viewer results worker",
 		"it is given values, and runs no world"},
 	{"internal/search/runner/cause", "base/prng base/source faults plan search/pool runner/variations samebug trace results worker",
@@ -193,30 +195,30 @@ var rules = []rule{
 		"samebug search search/pool search/sweep snapshot trace decode/... explain/... results worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
-	{"sim/prop", "sim/internal/hook", "production code imports it"},
+	{"sim/prop", "internal/world/hooks/props", "production code imports it"},
 	{"sim/services", "base/prng hooks kernel sim control image place " +
 		"mail stack sim/services/...",
 		"it is the API, and leaves each server to its package"},
-	{"sim/services/internal", "base/installed base/outside base/pinned base/prng base/protocol base/source " +
+	{"sim/services/internal", "api base/installed base/outside base/pinned base/prng base/protocol base/source " +
 		"disk faults hooks kernel kernel/patched kernel/turn " +
 		"machine machine/provision net trace sim control image stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
 		"sim/services/internal/tools requests serial/state",
 		"servers start as a test could, and don't know each other"},
-	{"sim/compose", "base/inputs base/installed base/outside base/project base/secrets base/source disk faults hooks " +
+	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults hooks " +
 		"kernel reexec reexec/link sim stackplan control docker image " +
 		"mail serial/overlap stack sim/services results worker",
 		"it starts what the reader has described"},
-	{"internal/stack/docker", "disk hooks kernel kernel/turn net sim control image " +
+	{"internal/stack/docker", "api disk hooks kernel kernel/turn net sim control image " +
 		"stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/source base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
 		"requests sim control probe serial/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
-	{"internal/serial/scenario", "base/source faults kernel plan serial serial/compare serial/state serial/suite sim control trace results",
+	{"internal/serial/scenario", "api base/source faults kernel plan serial serial/compare serial/state serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
-	{"internal/serial/overlap", "base/outside base/secrets base/shell base/source faults hooks/site kernel serial serial/compare serial/state serial/suite " +
+	{"internal/serial/overlap", "api base/outside base/secrets base/shell base/source faults hooks/site kernel serial serial/compare serial/state serial/suite " +
 		"sim control serial/scenario", "it gives package scenario the requests of an existing test"},
-	{"internal/setup/probe", "explore base/outside base/wholefile kernel/turn requests serial/state sim control " +
+	{"internal/setup/probe", "api explore base/outside base/wholefile kernel/turn requests serial/state sim control " +
 		"serial/scenario", "it gives package explore its worlds"},
 	{"internal/stack/mail", "base/outside kernel kernel/turn serial/state", "it speaks SMTP, on whichever node"},
 	{"internal/serial/sqlite", "base/installed disk hooks kernel machine/provision serial/state", "it only reads a disk"},
@@ -226,21 +228,22 @@ var rules = []rule{
 	{"internal/stack/image", "base/installed base/outside base/shell base/users disk hooks images machine " +
 		"machine/native/stub reexec sim control stack",
 		"it is what services and compose have in common"},
-	{"internal/world/control", "base/users faults hooks hooks/site serial serial/state trace",
-		"package sim implements it for its subpackages, so it knows none of them"},
+	{"internal/world/control", "api base/users faults hooks hooks/site serial serial/state trace",
+		"the engine implements it for the packages below sim, so it knows none of them"},
 	{"internal/world/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
-	{"internal/world/node", "base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +
+	{"internal/world/node", "api base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +
 		"machine/goproc net plan control place trace results",
 		"nodes know no container, and no recorder"},
-	{"internal/stack/container", "base/installed base/source base/users disk hooks kernel kernel/turn machine " +
+	{"internal/stack/container", "api base/installed base/source base/users disk hooks kernel kernel/turn machine " +
 		"machine/goproc machine/provision reexec/link control node trace results",
 		"it supervises nodes, and sees its world through an interface"},
 	{"internal/world/record", "base/secrets base/source decode/traffic hooks kernel kernel/turn machine search/pool node " +
 		"place quote trace results", "it only looks on, and changes no run"},
-	{"sim/internal/hook", "", "production code imports it"},
-	{"sim", product + " checker/... clock disk net sim/... " +
-		"container control node place record " +
-		"serial/sqlite", "it puts a world together"},
+	{"internal/world/hooks/props", "", "production code imports it"},
+	{"internal/world/api", "clock disk kernel net trace", "a binary without the engine compiles it"},
+	{"internal/world/engine", product + " api clock disk net container control node place record serial/sqlite",
+		"it puts a world together"},
+	{"sim", "api clock disk engine kernel net reexec trace", "it is a thin API, and only a build tag links its engine"},
 	{"internal/build/existing", "base/source hooks kernel/patched reexec sim sim/compose results worker",
 		"it is linked into the tests of others"},
 
@@ -280,7 +283,7 @@ var rules = []rule{
 		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},
-	{"internal/ci/measure", "base/shell base/wholefile plan toolchain results worker",
+	{"internal/ci/measure", "base/shell base/wholefile plan toolchain/... results worker",
 		"it builds tests and runs their worlds, whatever is measured"},
 	{"internal/exact", "ci/measure migrate plan worker", "it builds and compares tests"},
 	{"internal/exact/worlds", "", "there are only tests in it"},
@@ -302,7 +305,7 @@ var rules = []rule{
 	{"internal/ci/conform", "", "there are only tests in it"},
 	{"internal/ci/conform/programs", "", "there are only tests in it"},
 	{"internal/ci/conform/s3", "base/installed", "it speaks to both servers as a client does"},
-	{"internal/ci", "base/subprocess base/cache base/installed base/project kernel/selfcheck toolchain",
+	{"internal/ci", "base/subprocess base/cache base/installed base/project kernel/selfcheck toolchain/...",
 		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},
 }
@@ -312,7 +315,7 @@ var outside = map[string][]string{
 	"golang.org/x/exp/rand":              {"internal/base/prng"},    // pinned, in one place
 	"golang.org/x/text/encoding/unicode": {"internal/base/outside"}, // UTF-16
 	"golang.org/x/text/transform":        {"internal/base/outside"},
-	"github.com/spf13/cobra":             {"cmd"},         // commands
-	"github.com/anishathalye/porcupine":  {"checker"},     // its models
-	"pgregory.net/rapid":                 {"sim", "disk"}, // generators
+	"github.com/spf13/cobra":             {"cmd"},                                                        // commands
+	"github.com/anishathalye/porcupine":  {"checker"},                                                    // its models
+	"pgregory.net/rapid":                 {"sim", "internal/world/api", "internal/world/engine", "disk"}, // generators
 }

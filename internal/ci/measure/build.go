@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
@@ -39,7 +40,8 @@ func (p Package) Build(binary string) (*worker.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := tc.Go(dir, slices.Concat([]string{"test", "-c", "-vet=off", "-o", binary}, p.Flags, []string{"."})...)
+	flags := gotest.WithEngine(p.Flags, "")
+	cmd := tc.Go(dir, slices.Concat([]string{"test", "-c", "-vet=off", "-o", binary}, flags, []string{"."})...)
 	cmd.Env = slices.Concat(toolchain.ForCompilers(cmd.Env), []string{toolchain.NoDWARF}, p.Env)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("cannot build the tests of %s: %w\n%s", p.Dir, err, out)

@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/sim"
@@ -40,7 +41,7 @@ type clients struct {
 func (c *clients) Connect(count int) error {
 	listening := make(chan error)
 	_, draw := c.suite.Variation()
-	c.suite.Go(c.first.node, draw, func() {
+	c.suite.Go(api.Public.Node(c.first.node), draw, func() {
 		l, err := net.Listen("tcp", ":"+strconv.Itoa(port))
 		listening <- err
 		if err == nil {

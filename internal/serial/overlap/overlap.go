@@ -15,6 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/scenario"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -25,7 +26,7 @@ import (
 const patience = time.Minute
 
 // Run is the function of a world.
-func Run(w *sim.World, suite control.Suite[*sim.Node]) {
+func Run(w *sim.World, suite control.Suite) {
 	watch := newWatcher(w, suite)
 	exited := suite.Start(func(script *serial.Script) {
 		kernel.WatchRequests(watch.serve)
@@ -54,7 +55,7 @@ func Run(w *sim.World, suite control.Suite[*sim.Node]) {
 
 // stormFor returns a storm that can let one request overtake another, or let one write fail.
 func stormFor(w *sim.World, handler *sim.Node) sim.Storm {
-	nodes := control.OfWorld(w).Serial().Targets()
+	nodes := api.HandlesOf[*sim.Node](control.OfWorld(w).Serial().Targets())
 	if !slices.Contains(nodes, handler) {
 		nodes = append(nodes, handler)
 	}

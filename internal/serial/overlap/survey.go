@@ -12,6 +12,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/scenario"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -20,7 +21,7 @@ import (
 
 // A survey notes the requests of a test. Its result grows as they end, since the test may end the world at any time.
 type survey struct {
-	inside  control.Serial[*sim.Node]
+	inside  control.Serial
 	measure []string // IDs
 	result  *serial.Reference
 	open    []*openRequest
@@ -32,7 +33,7 @@ type openRequest struct {
 	own, others []string
 }
 
-func newSurvey(w *sim.World, s control.Suite[*sim.Node], script *serial.Script) *survey {
+func newSurvey(w *sim.World, s control.Suite, script *serial.Script) *survey {
 	v := &survey{inside: control.OfWorld(w).Serial(), measure: script.Measure, result: new(serial.Reference)}
 	v.inside.Deliver(v.result)
 	s.WatchCalls(v.noteCall)
@@ -77,7 +78,8 @@ func (s *survey) read() state.State {
 	return data
 }
 
-func (s *survey) noteCall(n *sim.Node, path *site.Path) {
+func (s *survey) noteCall(on api.Node, path *site.Path) {
+	n := api.HandleOf[*sim.Node](on)
 	now, _ := kernel.Now()
 	line := withoutTests(path)
 	for _, r := range s.open {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/sim"
@@ -20,7 +21,7 @@ import (
 // not there is a survey, unless that reads the stores. Only the turn guards its fields, inside kernel.Aside.
 type watcher struct {
 	world  *sim.World
-	suite  control.Suite[*sim.Node]
+	suite  control.Suite
 	survey *survey // may be nil
 
 	counts  map[string]int      // by shape
@@ -43,7 +44,7 @@ type handled struct {
 	step      uint64
 }
 
-func newWatcher(w *sim.World, s control.Suite[*sim.Node]) *watcher {
+func newWatcher(w *sim.World, s control.Suite) *watcher {
 	return &watcher{
 		world: w, suite: s, counts: make(map[string]int), handled: make(map[string]*handled),
 		stopped: make(chan *handled, 1), readings: make(chan func()),
@@ -52,11 +53,12 @@ func newWatcher(w *sim.World, s control.Suite[*sim.Node]) *watcher {
 
 // serve is called in the place of the outermost handler.
 func (w *watcher) serve(handler http.HandlerFunc, to http.ResponseWriter, r *http.Request) {
-	n := control.OfWorld(w.world).CurrentNode()
-	if r.URL == nil || isOurs(r) || !w.suite.IsProgram(n) {
+	on := control.OfWorld(w.world).Inside.CurrentNode()
+	if r.URL == nil || isOurs(r) || !w.suite.IsProgram(on) {
 		handler(to, r)
 		return
 	}
+	n := api.HandleOf[*sim.Node](on)
 	if w.first != nil {
 		if n == w.first.node && r.Host == w.first.Host { // some goroutine of the test has sent it
 			select {}

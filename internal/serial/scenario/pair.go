@@ -26,7 +26,7 @@ type PairClients interface {
 
 // RunPair is [Run] for a world whose existing test has come to stand still at some step. It skips no time, and has no
 // final request. The clients are [PairClients].
-func RunPair(w *sim.World, suite control.Suite[*sim.Node], step uint64, t Test) {
+func RunPair(w *sim.World, suite control.Suite, step uint64, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial(), settle: serial.PairSettle}
 	r.stores = NewStores(r.inside, nil)
 	time.Sleep(r.settle) // for the work of the test's earlier requests

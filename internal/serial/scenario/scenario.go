@@ -47,7 +47,7 @@ type Test struct {
 type run struct {
 	Test
 	world  *sim.World
-	inside control.Serial[*sim.Node]
+	inside control.Serial
 	settle time.Duration
 	reader
 	waiting

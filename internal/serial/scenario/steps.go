@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -65,7 +66,7 @@ func (c *check) takeSteps(delay time.Duration) {
 func (r *run) storm() sim.Storm {
 	storm := r.Storm
 	if storm.Nodes == nil {
-		storm.Nodes = r.inside.Targets()
+		storm.Nodes = api.HandlesOf[*sim.Node](r.inside.Targets())
 	}
 	if storm.Kinds == nil {
 		storm.Without = slices.Concat(faults.WithPowerFailures(storm.Without), []string{"jump", "strobe", "stop-clock"})

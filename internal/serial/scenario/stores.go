@@ -8,19 +8,18 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/control"
-	"github.com/terrella-go/terrella/sim"
 )
 
 // Stores are all of a world's that can be read.
 type Stores struct {
-	inside  control.Serial[*sim.Node]
+	inside  control.Serial
 	ignored []string
 	// primaries has the servers that have been read.
 	primaries map[string]bool
 }
 
 // NewStores returns the world's readable stores, except for the servers in ignored.
-func NewStores(inside control.Serial[*sim.Node], ignored []string) *Stores {
+func NewStores(inside control.Serial, ignored []string) *Stores {
 	return &Stores{inside: inside, ignored: ignored, primaries: make(map[string]bool)}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/scenario"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/setup/explore"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 	"github.com/terrella-go/terrella/sim"
@@ -26,7 +27,7 @@ type login interface{ Token(claims string) string }
 
 // A system implements explore.System.
 type system struct {
-	inside   control.Serial[*sim.Node]
+	inside   control.Serial
 	stack    stack // may be nil
 	login    login // may be nil
 	mail     func() func() [][]string
@@ -99,7 +100,7 @@ func (s *system) Logged(server string, during func()) (lines []string) {
 	const most = 4
 	address, _ := url.Parse(server) // a request has gone there
 	stores, unread := s.inside.Stores(), s.inside.Unread()
-	nodes := slices.DeleteFunc(s.inside.Targets(), func(n *sim.Node) bool {
+	nodes := slices.DeleteFunc(api.HandlesOf[*sim.Node](s.inside.Targets()), func(n *sim.Node) bool {
 		if address.Hostname() == "localhost" { // it stands for any program beside the compose file
 			return stores[n.Name()] != nil || slices.Contains(unread, n.Name())
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -46,7 +47,7 @@ func (r *Runtime) New(described control.Container, o node.Options) (*Container, 
 	c := &Container{Container: described, runtime: r}
 	o.Supervisor, o.Internal, o.Server, o.RestartAtHeal = c, c.Internal, c.Server, c.RestartAtHeal
 	o.Sharing = c.Sharing
-	o.PanicsFail = c.Restart != control.RestartNever && !c.Server
+	o.PanicsFail = c.Restart != api.RestartNever && !c.Server
 	if c.Programs != nil { // faults of the disk spare scripts and guests, as they spare all other programs
 		o.Immune = func(name string) bool { return slices.Contains(c.Programs, "/"+name) }
 	}
@@ -104,7 +105,7 @@ func (c *Container) Start(recorded bool) {
 	c.inherit(c.Inherited)
 	n.Start(node.Launch{})
 	if c.Started != nil {
-		c.Started(n.Handle)
+		c.Started(n.Handle.Handle())
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
@@ -30,7 +30,7 @@ type restarts struct {
 // tolerates reports whether the present step may fail.
 func (c *Container) tolerates() (may bool) {
 	c.locked(func() {
-		may = c.Restart != control.RestartNever || c.OnEnd != nil || c.launched.Until ||
+		may = c.Restart != api.RestartNever || c.OnEnd != nil || c.launched.Until ||
 			c.launched.MayFail && c.step < len(c.Steps)-1
 	})
 	return may
@@ -64,7 +64,7 @@ func (c *Container) goesOn(err error, success bool) bool {
 	c.locked(func() {
 		step, last = c.step, c.step >= len(c.Steps)-1
 		c.said, c.succeeded = said, c.succeeded || success && last
-		staysDown = c.Restart == control.RestartNever || c.MaxRestarts > 0 && c.restarts.count >= c.MaxRestarts
+		staysDown = c.Restart == api.RestartNever || c.MaxRestarts > 0 && c.restarts.count >= c.MaxRestarts
 		c.between = !success && c.launched.Until || !last && (success || c.launched.MayFail)
 	})
 	switch {
@@ -72,7 +72,7 @@ func (c *Container) goesOn(err error, success bool) bool {
 		c.startStepAfter(time.Second, step)
 	case !last && (success || c.launched.MayFail):
 		c.startStepAfter(0, step+1)
-	case success && c.Restart != control.RestartAlways, c.OnEnd != nil && staysDown:
+	case success && c.Restart != api.RestartAlways, c.OnEnd != nil && staysDown:
 		c.locked(func() { c.finished, c.restarts = !c.Endless, restarts{} })
 		if c.OnEnd != nil {
 			c.OnEnd(exitCode(err, success))

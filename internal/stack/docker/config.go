@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/api"
 )
 
 // A config is the body of a request that creates a container.
@@ -112,7 +112,7 @@ func readConfig(r *request) (*config, error) {
 		return nil, refusal("the network mode %s of a container", mode)
 	}
 	switch p := c.HostConfig.RestartPolicy; {
-	case policies[p.Name] == control.RestartNever && p.Name != "" && p.Name != "no":
+	case policies[p.Name] == api.RestartNever && p.Name != "" && p.Name != "no":
 		return nil, failure(http.StatusBadRequest, "invalid restart policy: unknown policy '%s'", p.Name)
 	case p.MaximumRetryCount < 0 || p.MaximumRetryCount > 0 && p.Name != "on-failure" && p.Name != "":
 		return nil, failure(http.StatusBadRequest,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/stack/image"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -69,8 +70,8 @@ func (e *engine) launch(c *container) error {
 	return nil
 }
 
-var policies = map[string]control.Restart{
-	"on-failure": control.RestartOnFailure, "always": control.RestartAlways, "unless-stopped": control.RestartAlways,
+var policies = map[string]api.Restart{
+	"on-failure": api.RestartOnFailure, "always": api.RestartAlways, "unless-stopped": api.RestartAlways,
 }
 
 // addNode starts a container for the first time.

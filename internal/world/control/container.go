@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
@@ -95,7 +96,7 @@ type Container struct {
 	// Endless says that its program runs again after each fault, even if it has finished.
 	Endless bool
 
-	Restart     Restart
+	Restart     api.Restart
 	MaxRestarts int            // 0 for any number
 	StopSignal  syscall.Signal // 0 for SIGTERM
 	StopGrace   time.Duration  // 0 for the usual time
@@ -250,16 +251,6 @@ type Program struct {
 
 // Killed is the exit code of a process that SIGKILL has ended.
 const Killed = 128 + 9
-
-// Restart is a restart policy.
-type Restart uint8
-
-// The policies.
-const (
-	RestartNever Restart = iota
-	RestartOnFailure
-	RestartAlways
-)
 
 // OwnProgram returns a main package in one of Terrella's nested modules, by its directory in the
 // repository, such as "sim/services/servers/kafka". It has the version of the Terrella that runs.

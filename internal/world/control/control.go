@@ -4,27 +4,37 @@
 //	n := control.OfWorld(w).StartContainer(c)
 //	err := control.OfNode(n).Condition().Err()
 //
-// Package sim implements both interfaces in its file control.go, and package container does much of the work. Both import
-// this package for the description of containers, so this package can't name their types.
+// Package engine implements both interfaces, and package container does much of the work. Package sim imports those
+// two, and they import this package, so this package can't name the types of sim.
 package control
 
 import (
 	"context"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // A World is the inside of a *sim.World. N is always *sim.Node.
-type World[N any] interface {
+type World[N any] struct{ Inside }
+
+// StartContainer is the method of [Inside], with the node as users have it.
+func (w World[N]) StartContainer(c Container) N { return api.HandleOf[N](w.Inside.StartContainer(c)) }
+
+// CurrentNode is the method of [Inside], with the node as users have it.
+func (w World[N]) CurrentNode() N { return api.HandleOf[N](w.Inside.CurrentNode()) }
+
+// Inside has the methods of a [World].
+type Inside interface {
 	// Need says which programs the world is going to run. If the test binary lacks one, Need does not return: the
 	// binary is linked with all of them, and starts again.
 	Need(programs ...Program)
 	// StartContainer adds a node and starts it. It does not wait for the node to come up.
-	StartContainer(c Container) N
+	StartContainer(c Container) api.Node
 	// CurrentNode returns the node that the calling goroutine runs on, or nil for a goroutine of the test.
-	CurrentNode() N
+	CurrentNode() api.Node
 	// Trust has the world's real programs trust a certificate, given in PEM.
 	Trust(certificate []byte)
 	// AddSettings tells the world of settings that are in no container's variables or arguments, so that it can
@@ -65,7 +75,7 @@ type World[N any] interface {
 	// Mail returns a function that returns the mail which any node accepts from now on; see Storage.Mail.
 	Mail() func() [][]string
 	// Serial returns what workload.Serial needs.
-	Serial() Serial[N]
+	Serial() Serial
 
 	// Refuse ends a test that can't be set up. That is no failure to minimize or to save.
 	Refuse(reason string)
@@ -142,10 +152,10 @@ type Node interface {
 	NoteService(runs ...string)
 }
 
-// Package sim sets these two conversions, and only it knows the types that they take.
+// The engine sets these two conversions.
 var (
-	ConvertWorld func(world any) any // returns a World[*sim.Node]
-	ConvertNode  func(node any) Node
+	ConvertWorld func(api.World) Inside
+	ConvertNode  func(api.Node) Node
 )
 
 // These interfaces stand for *sim.World and *sim.Node, so that the compiler accepts no other argument by mistake.
@@ -161,7 +171,7 @@ type (
 )
 
 // OfWorld returns the inside of a *sim.World.
-func OfWorld[N any](w simWorld[N]) World[N] { return ConvertWorld(w).(World[N]) }
+func OfWorld[N any](w simWorld[N]) World[N] { return World[N]{ConvertWorld(api.Public.World(w))} }
 
 // OfNode returns the inside of a *sim.Node.
-func OfNode(n simNode) Node { return ConvertNode(n) }
+func OfNode(n simNode) Node { return ConvertNode(api.Public.Node(n)) }

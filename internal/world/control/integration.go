@@ -1,5 +1,11 @@
 package control
 
+import (
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/world/api"
+)
+
 // Servers are what an integration test has around it in one world. Its methods are called in this order.
 type Servers interface {
 	// Start starts those that are there before the test, and returns its further variables.
@@ -12,6 +18,8 @@ type Servers interface {
 	End(unknown []string)
 }
 
-// Integration is sim.Config.Existing for a test that has servers. Its first arguments are those of that method.
-// Earlier names tests that run before it, and begin returns the servers of a *sim.World. In a probe none starts.
-var Integration func(config, t, test any, probe bool, earlier []string, begin func(world any) Servers)
+// Integration is sim.Config.Existing for a test that has servers. Earlier names tests that run before it, and
+// begin returns the servers of a *sim.World. In a probe none starts.
+var Integration func(
+	t *testing.T, c api.Config, test func(*testing.T), probe bool, earlier []string, begin func(world any) Servers,
+)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
@@ -69,8 +70,8 @@ type APIUsage struct {
 	LoginURL string
 }
 
-// Serial is what a world offers to workload.Serial. N is always *sim.Node.
-type Serial[N any] interface {
+// Serial is what a world offers to workload.Serial.
+type Serial interface {
 	// Begin returns the variation of a reference, or 0, and how long the work of a request may take.
 	Begin(serial.Workload) (variation int, settle time.Duration)
 	// Setup and Plan say what the world is to do. It has a script if it is a reference, and otherwise a scenario. Each is
@@ -94,7 +95,7 @@ type Serial[N any] interface {
 	Aliases() map[string]string
 
 	// Targets returns the nodes of a storm that the test has not limited.
-	Targets() []N
+	Targets() []api.Node
 	// Mark tells sweeps and reports how far the scenario has come.
 	Mark(faults.Phase)
 	// Watch is called after healing. Until StopWatching, a plan may have further faults, and a sweep can plan them.

@@ -1,21 +1,24 @@
 package control
 
 import (
+	"testing"
+
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
-// Suite is what a world offers to the search for races among the requests of existing tests. N is always *sim.Node.
+// Suite is what a world offers to the search for races among the requests of existing tests.
 // Worlds share a snapshot for as long as the answers of these methods can't have told them apart.
-type Suite[N any] interface {
+type Suite interface {
 	// Start starts the process of the tests, and returns a channel that is closed when that has ended. Begin is called
 	// inside kernel.Aside just before the world's test, and gets nil unless the world only surveys it. Whatever the test
 	// asserts fails nothing.
 	Start(begin func(survey *serial.Script)) (exited <-chan struct{})
 	// WatchCalls has a function called inside kernel.Aside, whenever a program writes to a server or to its disk.
-	WatchCalls(func(n N, path *site.Path))
+	WatchCalls(func(n api.Node, path *site.Path))
 	// IsProgram reports whether a node runs the test or one of the user's programs.
-	IsProgram(N) bool
+	IsProgram(api.Node) bool
 	// StopsAt is called before each request, and reports whether the test has to stand still there.
 	StopsAt(id string) bool
 	// Variation returns the variation of a reference. Draw is different for each variation, and for each seed of other
@@ -26,11 +29,11 @@ type Suite[N any] interface {
 	Pair() serial.Workload
 	Other() *serial.Request
 	// Go starts a goroutine in the process of a node.
-	Go(n N, draw uint64, f func())
+	Go(n api.Node, draw uint64, f func())
 	// LeaveOut ends a world whose requests can't overlap.
 	LeaveOut(why string)
 }
 
-// Races runs worlds in which the requests of some existing tests overlap. Its first arguments are as for [Integration].
+// Races runs worlds in which the requests of some existing tests overlap. Begin is as for [Integration].
 // Run is the function of each world, and is given the *sim.World and its Suite.
-var Races func(config, t any, tests []string, begin func(world any) Servers, run func(world, suite any))
+var Races func(t *testing.T, c api.Config, tests []string, begin func(world any) Servers, run func(any, Suite))

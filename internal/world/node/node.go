@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -21,8 +22,8 @@ import (
 type Options struct {
 	Name  string
 	Clock *clock.Skewed
-	// Handle is the *sim.Node by which the test knows it.
-	Handle any
+	// Handle is the node as the test knows it.
+	Handle api.Node
 	// Supervisor is nil unless it runs the steps of a deployment.
 	Supervisor Supervisor
 

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
 	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // Tests that know nothing of Terrella are built by a toolchain whose standard library holds package
@@ -54,7 +55,8 @@ func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := t.Go(root, "list", "-deps", "-json=ImportPath,Dir,Standard,EmbedFiles", existingPackage)
+	const fields = "-json=ImportPath,Dir,Standard,EmbedFiles"
+	list := t.Go(root, "list", "-tags="+gotest.EngineTag, "-deps", fields, existingPackage)
 	list.Env = append(list.Env, "GOWORK=off", "GOFLAGS=", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
 	out, err := subprocess.Output(list)
 	if err != nil {

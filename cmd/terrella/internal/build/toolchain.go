@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
 	patched "github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
@@ -127,8 +128,13 @@ func (t *Toolchain) readEnv() error {
 	return nil
 }
 
-// GoCommand returns a go command that runs in the toolchain's directory.
+// GoCommand returns a go command that runs in the toolchain's directory. The tests that it builds or lists have the
+// engine.
 func (t *Toolchain) GoCommand(args ...string) *exec.Cmd {
+	if args[0] == "test" || args[0] == "list" {
+		inherited, _ := t.Flags.value("tags")
+		args = append([]string{args[0]}, gotest.WithEngine(args[1:], inherited)...)
+	}
 	cmd := t.Go(t.dir, args...)
 	if t.alone {
 		cmd.Env = append(cmd.Env, "GOWORK=off")

@@ -118,7 +118,8 @@ var whereAndWhen = []string{"runtime.curg.bubble.now", "runtime.curg.sim.num"}
 // the last run calls the two functions at which this stops.
 func (t *tracer) trace(ctx context.Context, probes []*probe) (hashes [2]plan.Number, err error) {
 	breakIn := func(function string, variables ...string) (int, error) {
-		return t.session.Break(ctx, delve.Breakpoint{FunctionName: self.Module + "/sim." + function, Variables: variables})
+		name := self.Module + "/internal/world/engine." + function
+		return t.session.Break(ctx, delve.Breakpoint{FunctionName: name, Variables: variables})
 	}
 	begins, err := breakIn("worldBegins", "start")
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/build/launcher"
 	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/report/decode/traffic"
 )
 
@@ -60,7 +61,7 @@ func prepare() error {
 	stock.Dir = dir
 	failures = append(failures,
 		compile(stock, "-mod=readonly", self.Module+"/internal/build/reexec/inside"),
-		compile(tc.Go(dir), append([]string{"-test"}, found.tests...)...))
+		compile(tc.Go(dir), append([]string{"-test", "-tags=" + gotest.EngineTag}, found.tests...)...))
 	if found.programs != nil { // with -e, since no test may need a program that is broken
 		failures = append(failures, compile(tc.Go(dir), append([]string{"-e"}, found.programs...)...))
 	}

@@ -35,7 +35,7 @@ patched runtime. It builds Terrella's toolchain first if necessary.
 There are three variables:
   GOTOOLCHAIN  names Terrella's toolchain
   PATH         gains the directory in which the go command finds that toolchain
-  GOFLAGS      keeps your flags, and adds the build tag terrella (Terrella itself does not need it)
+  GOFLAGS      keeps your flags, and adds the build tag terrella
 
 The patched runtime is meant only for tests, so "go build" and "go install" still use Go's own.
 
@@ -65,23 +65,20 @@ func toolVariables(t *build.Toolchain) map[string]string {
 	}
 }
 
-// tag is the build tag that env sets, for users' files.
+// tag is the build tag that env sets. Users' files may ask for it, and it links the engine as gotest.EngineTag does.
 const tag = "terrella"
 
 // withTag returns the elements of GOFLAGS, with the build tag added to their own tags.
 func withTag(flags []string) (all []string) {
-	var tags []string
+	tags := ""
 	for _, flag := range flags {
 		if value, ok := strings.CutPrefix(gotest.FlagName(flag), "tags="); ok { // the last one counts
-			tags = strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(", '\"\t", c) })
+			tags = value
 		} else {
 			all = append(all, flag)
 		}
 	}
-	if !slices.Contains(tags, tag) {
-		tags = append(tags, tag)
-	}
-	return append(all, "-tags="+strings.Join(tags, ","))
+	return append(all, "-tags="+gotest.AddTag(tags, tag))
 }
 
 // searchPath returns a value of PATH with the toolchain's folder in front. Folders that env has put

@@ -4,6 +4,7 @@ package goserver
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -26,7 +27,7 @@ func (g *Base) StepOf(p control.Program, name string) control.Step {
 
 // Supervise has the server start again when it gives up, and returns its files.
 func (g *Base) Supervise(s *server.Instance) (*hooks.Image, error) {
-	s.Container.Restart = max(s.Container.Restart, control.RestartOnFailure)
+	s.Container.Restart = max(s.Container.Restart, api.RestartOnFailure)
 	return g.Files, nil
 }
 

@@ -1,0 +1,69 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/world/api"
+
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/node"
+)
+
+// Heal implements [api.World].
+func (w *World) Heal() {
+	w.injector.Heal()
+	w.nodes.Net.Heal()
+	for _, n := range w.nodes.All() {
+		n.Revive()
+	}
+	waited := w.awaitOutages()
+	if waited {
+		for _, n := range w.nodes.All() { // a service may have exited meanwhile, and wait for its restart
+			n.Revive()
+		}
+	}
+	w.markHealed()
+	w.nodes.SetHealed(true)
+}
+
+// HealSome implements [api.World].
+func (w *World) HealSome(nodes ...api.Node) []api.Node {
+	if len(nodes) == 0 {
+		for _, n := range w.nodes.Servers() {
+			nodes = append(nodes, nodeOf(n))
+		}
+	}
+	nodes = slices.Clone(nodes)
+	w.key.Name("heal some").Stream().Shuffle(len(nodes), func(i, j int) {
+		nodes[i], nodes[j] = nodes[j], nodes[i]
+	})
+	core := nodes[:min(len(nodes)/2+1, len(nodes))]
+	w.injector.HealAmong(nodeNames(slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool {
+		return !n.Client && !slices.Contains(core, api.Node(nodeOf(n)))
+	})))
+	for _, n := range core {
+		n.(*Node).node.Revive()
+	}
+	w.awaitOutages()
+	w.markHealed()
+	return core
+}
+
+// markHealed notes when the last faults ended.
+func (w *World) markHealed() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.progress.healedAt = w.Now()
+}
+
+// recovered notes how long it took a property to come true again. A check that began long after healing, and then held at
+// once, has measured nothing. So the time counts only if the property was seen to be false, or if the check began within one
+// of its pauses after healing.
+func (w *World) recovered(name string, wasFalse bool, began time.Time, pause time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || began.Sub(healed) <= pause) {
+		w.progress.recoveries = append(w.progress.recoveries, results.Recovery{Name: name, Took: w.Now().Sub(healed)})
+	}
+}

@@ -1,0 +1,235 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
+)
+
+// An invariant is a property that holds at all times.
+type invariant struct {
+	name  string
+	what  string // for reports of its CPU, and of a panic in it
+	at    plan.Site
+	check func() error
+}
+
+// idle has what is done whenever all goroutines of a world wait.
+type idle struct {
+	invariants []invariant
+	questions  []*question
+
+	watching, ending bool
+	lastCheck        chan struct{} // closed when the invariants were checked for the last time
+
+	checker   uint64      // the goroutine that calls the invariants
+	due       []invariant // the one that it is calling, and those that it has yet to call at this moment
+	aftermath bool        // the world is over, and only goes on so that its invariants can be checked
+}
+
+// Invariant implements [api.World].
+func (w *World) Invariant(name string, check func() error) {
+	w.mu.Lock()
+	w.idle.invariants = append(w.idle.invariants, invariant{name, "invariant " + name, place.Caller(), check})
+	w.mu.Unlock()
+	w.watchIdle()
+}
+
+// watchIdle begins to look at the world whenever all its goroutines wait, unless that has begun.
+func (w *World) watchIdle() {
+	w.mu.Lock()
+	first := !w.idle.watching
+	if first {
+		w.idle.watching, w.idle.lastCheck = true, make(chan struct{})
+	}
+	w.mu.Unlock()
+	if !first {
+		return
+	}
+	w.nodes.Go("invariants", func() {
+		kernel.ActForTest()
+		m, _ := kernel.Now()
+		w.mu.Lock()
+		w.idle.checker = m.Goroutine
+		w.mu.Unlock()
+		for {
+			kernel.WaitIdle()
+			w.mu.Lock() // once: this happens as often as time moves
+			invariants, questions, ending := w.idle.invariants, w.idle.questions, w.idle.ending
+			w.idle.questions = nil
+			w.mu.Unlock()
+			w.checkInvariants(invariants)
+			w.recorder.NoteStates()
+			w.answer(questions)
+			if ending {
+				close(w.idle.lastCheck)
+				return
+			}
+		}
+	})
+}
+
+func (w *World) checkInvariants(all []invariant) {
+	if len(all) == 0 {
+		return
+	}
+	defer func() {
+		kernel.Label(nil)
+		if r := recover(); r != nil {
+			w.panicIn(all[0].what, r)
+		}
+		if len(all) > 0 {
+			w.failUnchecked(&all[0], "its function has called runtime.Goexit")
+		}
+	}()
+	for ; len(all) > 0; all = all[1:] {
+		w.setDue(all)
+		inv, began := &all[0], kernel.WorldTime()
+		kernel.Label(&inv.what)
+		if err := inv.check(); err != nil {
+			w.failWith(&failure{property: inv.name, message: unlabelled(err.Error()), args: []any{err}, site: inv.at})
+			w.endAtFailure()
+		}
+		if kernel.WorldTime().Sub(began) >= time.Second {
+			w.failUnchecked(inv, "a call of its function has blocked for a second or more of virtual time, in which no "+
+				"invariant was checked. Read the state without locks, sleeps or requests")
+		}
+	}
+	w.setDue(nil)
+}
+
+func (w *World) setDue(due []invariant) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.idle.due = due
+}
+
+// failUnchecked ends the world because an invariant has given no result.
+func (w *World) failUnchecked(inv *invariant, why string) {
+	w.failWith(&failure{
+		property: inv.name, message: "it was not checked, because " + why, site: inv.at,
+		misuse: true, ofInvariant: true,
+	})
+	kernel.Stop()
+}
+
+// endAtFailure ends the world after a failure, and does not return. If the test accepts that
+// failure, the world is about to pass, so its invariants get their last check first.
+func (w *World) endAtFailure() {
+	m, _ := kernel.Now()
+	audited := w.databases.audited() != nil
+	w.mu.Lock()
+	passes, idle := w.failure == nil && (w.accepted.occurred || w.idle.aftermath), w.idle
+	w.mu.Unlock()
+	if !passes || idle.invariants == nil && !audited {
+		kernel.Stop()
+	}
+	isFirst := w.beginAftermath()
+	if m.Goroutine == idle.checker {
+		w.checkInvariants(idle.due[min(1, len(idle.due)):])
+		w.setDue(nil)
+		close(idle.lastCheck)
+	}
+	if isFirst {
+		w.nodes.Go("last check", func() {
+			w.awaitLastCheck()
+			w.awaitLogs()
+			kernel.Stop()
+		})
+	}
+	select {}
+}
+
+// beginAftermath notes that the world is over but for its invariants. It reports whether that is new.
+func (w *World) beginAftermath() (isFirst bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isFirst = !w.idle.aftermath
+	w.idle.aftermath, w.idle.ending = true, true
+	return isFirst
+}
+
+// isAfterTheEnd reports whether a failure comes from a goroutine that would have been stopped by
+// now, if the world had no invariants to check.
+func (w *World) isAfterTheEnd(f *failure) bool {
+	m, _ := kernel.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.idle.aftermath && m.Goroutine != w.idle.checker && !f.ofInvariant && !f.byMachine
+}
+
+// awaitLastCheck waits for the invariants of a world that an accepted failure has ended.
+func (w *World) awaitLastCheck() {
+	w.mu.Lock()
+	last := w.idle.lastCheck
+	w.mu.Unlock()
+	if last == nil {
+		return
+	}
+	select {
+	case <-last:
+		return
+	case <-time.After(10 * time.Second):
+	}
+	w.mu.Lock()
+	due, why := w.idle.due, "its function blocks; it may read without locks"
+	if due == nil {
+		due, why = w.idle.invariants, "the goroutines never all waited after an accepted failure"
+	}
+	w.mu.Unlock()
+	if due != nil {
+		w.failUnchecked(&due[0], why)
+	}
+}
+
+// yieldToAftermath blocks the test's goroutine if another goroutine is ending the world.
+func (w *World) yieldToAftermath() {
+	w.mu.Lock()
+	aftermath := w.idle.aftermath
+	w.mu.Unlock()
+	if aftermath {
+		select {}
+	}
+}
+
+// holdInvariants waits for the next quiet moment, at the end of a world, for a last check, and
+// records that the invariants have held.
+func (w *World) holdInvariants() {
+	w.mu.Lock()
+	w.idle.ending = true
+	last, invariants := w.idle.lastCheck, w.idle.invariants
+	w.mu.Unlock()
+	if last != nil {
+		<-last
+	}
+	w.yieldToAftermath()
+	for _, inv := range invariants {
+		w.log.Add(trace.PropertyHeld, "", inv.name)
+	}
+}
+
+// A question is asked when all goroutines of the world wait.
+type question struct {
+	ask    func()
+	answer chan struct{}
+}
+
+// whenIdle has f called when all goroutines wait, and returns afterwards.
+func (w *World) whenIdle(f func()) {
+	q := &question{ask: f, answer: make(chan struct{})}
+	w.mu.Lock()
+	w.idle.questions = append(w.idle.questions, q)
+	w.mu.Unlock()
+	w.watchIdle()
+	<-q.answer
+}
+
+func (w *World) answer(questions []*question) {
+	for _, q := range questions {
+		w.guard("the function of a role", q.ask)
+		close(q.answer)
+	}
+}

@@ -1,0 +1,149 @@
+package engine
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/place"
+	"github.com/terrella-go/terrella/internal/world/trace"
+)
+
+// A world of workload.Serial goes on after a finding that the test knows, from its baseline or from an accepted file.
+
+// noteKnown notes the anomalies of a failure that the baseline covers, whatever else may accept it too.
+func (a *acceptance) noteKnown(f *failure) {
+	for _, anomaly := range f.anomalies {
+		if one := []plan.Anomaly{anomaly}; a.baseline.Covers(one) && !a.wants(f) {
+			a.known = append(a.known, anomaly)
+		}
+	}
+}
+
+// takeKnown reports whether the test knows all anomalies of a failure. If not, the failure keeps only the new ones.
+func (a *acceptance) takeKnown(f *failure) bool {
+	if f.anomalies == nil || a.wants(f) {
+		return false
+	}
+	all, known := f.anomalies, a.baseline.Findings()
+	for i, k := range a.kinds {
+		if k.Finding && !k.Lifted {
+			known = append(known, a.files[k.Name]...)
+			a.kinds[i].Occurred = k.Occurred || samebug.ShowsAny(all, a.files[k.Name])
+		}
+	}
+	f.anomalies = samebug.Subtract(all, known)
+	if f.anomalies != nil && a.updating {
+		a.known = append(a.known, all...)
+		return true
+	}
+	return f.anomalies == nil
+}
+
+// addAnomalies adds the anomalies of a further finding to the world's failure, unless the test accepts that finding.
+func (w *World) addAnomalies(first, further *failure) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.accepted.take(further) {
+		first.anomalies = append(first.anomalies, further.anomalies...)
+	}
+}
+
+// wants reports whether somebody has asked to see the finding of a failure. The file of an earlier release says only
+// of which kind that is.
+func (a *acceptance) wants(f *failure) bool {
+	switch {
+	case a.wanted == nil:
+		return false
+	case len(a.wanted.Anomalies) == 0:
+		return results.Broader(a.wanted.Property) == results.Broader(f.property)
+	}
+	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
+}
+
+// mayBeFinding reports whether a failure has come after a scenario began, and still lacks its anomaly.
+func (s *serialWorld) mayBeFinding(f *failure) bool {
+	return f.anomalies == nil && s.usedSteps && s.script == nil && !f.refusal && !f.misuse && !f.byMachine
+}
+
+// describeDeadlock gives the failure of a world its anomaly if goroutines wait for each other's locks.
+func (o *outcome) describeDeadlock() {
+	w, f := o.world, o.failure
+	if o.result.Outcome != kernel.LockCycle || !w.serial.mayBeFinding(f) {
+		return
+	}
+	a := w.serial.spec.Anomaly(f.property, w.serial.scenario, w.interruptions() > 0)
+	for _, line := range o.deadlocked() {
+		a = a.Adding(plan.Difference{How: plan.Message, Where: line})
+	}
+	f.anomalies = w.withPowerFailure(a)
+}
+
+// describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
+// the judge come with theirs, and the test's own checks get none.
+func (w *World) describeAnomaly(f *failure) {
+	s := &w.serial
+	if !s.mayBeFinding(f) {
+		return
+	}
+	kernel.Unmarked(0, func() {
+		onNode := f.where != "" || w.nodes.Current() != nil
+		a := s.spec.Anomaly(f.property, s.scenario, w.interruptions() > 0)
+		switch {
+		case f.property == results.NoRecovery:
+			f.anomalies = w.withPowerFailure(a)
+			return
+		case onNode && f.ended == plan.ByPanic:
+			a.Kind = cmp.Or(a.Kind, results.Panicked)
+		case f.returned && f.problem.Wrong == "":
+			a.Kind = results.Exited
+		default:
+			return
+		}
+		headline, _, _ := strings.Cut(w.secrets().Mask(f.message), "\n")
+		for _, line := range samebug.Signature(headline) {
+			a = a.Adding(plan.Difference{How: plan.Message, Where: line})
+		}
+		f.anomalies = w.withPowerFailure(a)
+	})
+}
+
+// withPowerFailure returns a copy of some anomalies, which says whether this world has lost anything from a disk.
+func (w *World) withPowerFailure(anomalies ...plan.Anomaly) (marked []plan.Anomaly) {
+	for _, a := range anomalies {
+		a.PowerFailure = w.log.Has(trace.Lost)
+		marked = append(marked, a)
+	}
+	return marked
+}
+
+// interruptions is [serial.History.Interruptions].
+func (w *World) interruptions() (count int) {
+	for _, a := range w.injector.Begun() {
+		if !a.Fault.OnlyOrders(w.serial.scenario.Settle) {
+			count++
+		}
+	}
+	return count
+}
+
+// checkWorking fails the world for each request that worked when the baseline was written, and no longer does. Its
+// findings would otherwise seem to be fixed.
+func (w *World) checkWorking() {
+	if w.accepted.updating {
+		return
+	}
+	for _, s := range w.serial.references.comparison.Subjects {
+		if s.Problem != "" && w.accepted.baseline.Works(s.Name) {
+			message := s.Name + " worked when the baseline was written, but now it " + s.Problem +
+				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
+			w.failWith(&failure{
+				property: results.FailingRequest, message: message, differs: s.Name, site: place.Caller(),
+			})
+			kernel.Stop()
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package engine
+
+import (
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/hooks"
+	"github.com/terrella-go/terrella/internal/world/hooks/site"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/machine"
+	"github.com/terrella-go/terrella/internal/world/node"
+	simnet "github.com/terrella-go/terrella/net"
+)
+
+// A nodeWorld is a world as its nodes and containers see it. Their packages document its methods.
+type nodeWorld struct{ *World }
+
+var _ container.World = nodeWorld{}
+
+func (w nodeWorld) Note(line string)                   { w.keepLine(line) }
+func (w nodeWorld) Print(line string)                  { w.addLine(line) }
+func (w nodeWorld) Misused(format string, args ...any) { w.misused(format, args...) }
+func (w nodeWorld) Guard(what string, f func())        { w.guard(what, f) }
+func (w nodeWorld) Initialize(packages ...string)      { w.initialize(packages...) }
+func (w nodeWorld) AddSettings(settings ...string)     { w.addSettings(settings...) }
+func (w nodeWorld) Refuse(reason string)               { w.refuse(reason) }
+func (w nodeWorld) WhenIdle(f func())                  { w.whenIdle(f) }
+
+func (nodeWorld) StatesProblem(err error) bool { return problemIn(err).Wrong != "" }
+
+func (w nodeWorld) Fail(f node.Failure) {
+	if f.Returned != nil {
+		f.Message = unlabelled(f.Message)
+	}
+	if f.Node != "" {
+		w.recorder.NotReady(w.nodes.Named(f.Node))
+	}
+	w.failWith(&failure{
+		property: f.Property, message: f.Message, args: []any{f.Returned},
+		where: f.Node, stack: f.Stack, site: f.Site, ended: f.Ended, returned: f.Returned != nil,
+	})
+	w.endAtFailure()
+}
+
+func (w nodeWorld) ConnectMachine(n *node.Node, m *machine.Machine) {
+	m.Trusted, m.Print, m.Aim, m.Failed = w.trusted, w.addLine, w.aim, w.recorder.FailedCalls()
+	m.MayLookFor, m.Supervisor = w.integration.mayLookFor, w.supervisor(n)
+	w.recorder.WatchStart(n)
+	if w.config.FailOnRecover {
+		m.Print = func(line string) { w.addLine(line); w.refuseRecovery(n) }
+	} else if w.config.suite != nil {
+		m.Print = func(line string) {
+			w.addLine(line)
+			if w.suite.first != "" { // before that, the test may cause panics on purpose
+				w.refuseRecovery(n)
+			}
+		}
+	}
+}
+
+func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case w.disks != nil:
+		return *w.disks, true
+	case !w.config.ExactTime:
+		o.Latency = usualDisk
+	}
+	return o, false
+}
+
+func (w nodeWorld) DiskHooks() hooks.DiskConfig {
+	return hooks.DiskConfig{
+		Log: w.log, Weak: w.weakDisk(), Aim: w.aim, Changes: w.halt.marker(w.World),
+		Writes: w.noteWrite,
+	}
+}
+
+// testsMachine returns the machine of the test's function, which has the real machine's files and a
+// simulated network. Nodes reach its servers by the name "test", and on 127.0.0.1 as well: there a test has
+// its httptest.Server, whose URL it gives to the program under test.
+func (w *World) testsMachine() *machine.Machine {
+	return &machine.Machine{
+		Name: "test",
+		Join: func() *simnet.Host {
+			host, err := w.nodes.Net.AddHost("test")
+			if err != nil {
+				w.misused("the test's function uses the network, on a machine called \"test\": %v", err)
+			}
+			hooks.OfHost(host).Share()
+			return host
+		},
+		Print:  w.addLine,
+		Failed: w.recorder.FailedCalls(),
+	}
+}
+
+// releaseMachines is called when the world has ended, which may be before a machine was made.
+func (w *World) releaseMachines() {
+	if w.machine != nil {
+		w.machine.Release()
+	}
+	for _, n := range w.nodes.All() {
+		if n.Machine != nil {
+			n.Machine.Release()
+		}
+	}
+}
+
+// initialize gives the variables of the current process their first values. The log names those for
+// which the test has others.
+func (w *World) initialize(packages ...string) {
+	for _, name := range kernel.Initialize(packages...) {
+		w.keepLine("terrella: " + name + " has its first value in this process, not the test's, because the program changes it, too. " +
+			"Set it where the process begins.")
+	}
+}
+
+// aim is the [site.Aim] of the world's disks and sockets. Only the calls of nodes count.
+func (w *World) aim(c site.Call) (start, end func()) {
+	w.noteResponse(&c)
+	w.noteRequest(&c)
+	w.noteSuiteCall(&c)
+	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
+		return nil, nil
+	}
+	m, _ := kernel.Now()
+	node, incarnation := w.nodes.Owner(m.Group)
+	if node == "" {
+		return nil, nil
+	}
+	return w.injector.Reach(c, faults.Caller{Node: node, Incarnation: incarnation, Group: m.Group})
+}
