@@ -101,7 +101,7 @@ api could not find these \(likeliest cause first\):
 			if !want.MatchString(text) {
 				t.Errorf("the report does not match %s\n%s", want, text)
 			}
-			if strings.Contains(o.Failure.Message+o.Failure.Signature, "PLANTED_URL") {
+			if strings.Contains(o.Failure.Message+strings.Join(o.Failure.Signature, "\n"), "PLANTED_URL") {
 				t.Errorf("the failure itself has the list: %+v", o.Failure)
 			}
 		})

@@ -24,7 +24,7 @@ func TestTrialRunsGiveUpEarlyOnOneProperty(t *testing.T) {
 	})
 	full, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	hasty, _ := run(plan.Case{Seed: seeds[0], Haste: plan.Haste{Property: "lost", Part: 10}}, worker.Options{})
-	if !samebug.Reproduces(samebug.Of(full.Failure), samebug.Of(hasty.Failure)) {
+	if !samebug.Reproduces(full.Failure, hasty.Failure) {
 		t.Fatalf("the trial run fails with %+v, and the full one with %+v", hasty.Failure, full.Failure)
 	}
 	if hasty.Failure.At > 3*time.Minute || full.Failure.At < 11*time.Minute {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
@@ -14,13 +13,13 @@ import (
 func site(name string) faults.Place { return faults.Place{ID: name, Path: name, Name: name} }
 
 func failing(signature string) *results.Failure {
-	return &results.Failure{Property: "p", Signature: signature}
+	return &results.Failure{Property: "p", Signature: []string{signature}}
 }
 
 // lostAfter returns a bug whose kill does harm at one site.
 func lostAfter(name string) Bug {
 	cause := &plan.Cause{Class: "kill", Sites: []faults.Place{site(name)}, Exact: true}
-	return Bug{Failure: samebug.Of(failing("lost")).With(cause)}
+	return Bug{Failure: failing("lost").With(cause)}
 }
 
 func TestTriage(t *testing.T) {
@@ -54,6 +53,9 @@ func TestSubtractLeavesTheSecondBug(t *testing.T) {
 	run := pool.Serial(func(t pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: t.Case, Detail: func() *results.Detail { return &results.Detail{Case: t.Case} }}
 		for _, f := range t.Faults {
+			if slices.Contains(t.Withheld, f.String()) {
+				continue
+			}
 			o.Hits = append(o.Hits, faults.Hit{Fault: f, Place: site(f.Victims()[0])})
 			if f.Victims()[0] != "poll" {
 				o.Failure = failing("lost")
@@ -69,10 +71,10 @@ func TestSubtractLeavesTheSecondBug(t *testing.T) {
 		return run(task)
 	}
 	known := Known{lostAfter("ack")}
-	if explains, _ := known.Subtract(run, killsAt("poll", "ack")); explains != 0 {
+	if explains, _ := known.Judge(run, killsAt("poll", "ack")); explains != 0 {
 		t.Error("the known bug does not explain a world that has no other")
 	}
-	explains, rest := known.Subtract(run, killsAt("ack", "commit"))
+	explains, rest := known.Judge(run, killsAt("ack", "commit"))
 	if explains >= 0 || len(rest.Case.Faults) != 1 || rest.Case.Faults[0].Victims()[0] != "commit" {
 		t.Errorf("a world with a second bug is explained by %d, and leaves %+v", explains, rest)
 	}

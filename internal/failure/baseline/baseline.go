@@ -1,5 +1,5 @@
-// Package baseline has the file in which a test with workload.Serial keeps its known findings, so that it fails only
-// for new ones. docs/formats.md describes the format.
+// Package baseline has the file in which a test keeps its known failures, so that it fails only for new
+// ones. docs/formats.md describes the format.
 //
 // People review the file, write comments into it, and merge it. So it is made of plain lines in a stable order, and an
 // update changes only the lines that have to change.
@@ -21,7 +21,9 @@ import (
 type File struct {
 	// Working has the requests that worked when the file was written.
 	Working []Working
-	Entries []Entry
+	// Entries are the known findings of workload.Serial, and Failures all other known failures.
+	Entries  []Entry
+	Failures []Failure
 
 	// These are the comments above the version, and those after the last entry.
 	heading, footing []string
@@ -41,6 +43,19 @@ type Entry struct {
 	// Comments are the user's lines above and inside the entry, each with its #.
 	Comments []string
 }
+
+// A Failure is a known failure of any check. Its file has the check, the signature and the cause that it covers.
+type Failure struct {
+	// Title is for readers.
+	Title string
+	// File is relative to the directory of the package, and has slashes.
+	File string
+	// Comments are the user's lines above and inside the entry, each with its #.
+	Comments []string
+}
+
+// Reason stands where sim.World.AcceptFile has the user's reason.
+const Reason = "it is in the baseline"
 
 // Name returns the file of a test, relative to the directory of its package. Call says which call of sim.Test in that
 // test it is for, from 1.
@@ -99,6 +114,20 @@ func (f *File) Findings() (all []plan.Anomaly) {
 	}
 	return all
 }
+
+// Files returns the files of all known failures. The file may be nil.
+func (f *File) Files() (names []string) {
+	if f == nil {
+		return nil
+	}
+	for _, known := range f.Failures {
+		names = append(names, known.File)
+	}
+	return names
+}
+
+// Len returns the number of known findings and failures. The file may be nil.
+func (f *File) Len() int { return len(f.Findings()) + len(f.Files()) }
 
 // Covers reports whether the file knows all of some anomalies, of which there is at least one. The file may be nil.
 func (f *File) Covers(found []plan.Anomaly) bool {

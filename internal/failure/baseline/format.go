@@ -14,8 +14,8 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the latest one, which adds the word "needs". A file without that word is written as version 1, so that an
-// update changes no more lines than it has to.
+// version is the latest one, which adds the words "needs", "failure" and "file". A file without them is written as
+// version 1, so that an update changes no more lines than it has to.
 const version = 2
 
 // powerFailure is the value of "needs".
@@ -34,7 +34,7 @@ func (f *File) Encode() []byte {
 		lines = slices.Clone(newHeading)
 	}
 	add := func(word, value string) { lines = append(lines, word+" "+quote(value)) }
-	if slices.ContainsFunc(f.Entries, func(e Entry) bool { return e.PowerFailure }) {
+	if len(f.Failures) > 0 || slices.ContainsFunc(f.Entries, func(e Entry) bool { return e.PowerFailure }) {
 		add("baseline", strconv.Itoa(version))
 	} else {
 		add("baseline", "1")
@@ -67,6 +67,11 @@ func (f *File) Encode() []byte {
 		if e.Keep {
 			lines = append(lines, "\tkeep")
 		}
+	}
+	for _, known := range f.Failures {
+		lines = slices.Concat(lines, []string{""}, known.Comments)
+		add("failure", known.Title)
+		add("\tfile", known.File)
 	}
 	if f.footing != nil {
 		lines = slices.Concat(lines, []string{""}, f.footing)
@@ -115,6 +120,7 @@ type parser struct {
 	hasVersion bool
 	comments   []string // since the last line that was none
 	entry      *Entry   // that is being read, or nil
+	failure    *Failure // that is being read instead, or nil
 	entryLine  int
 }
 
@@ -143,18 +149,35 @@ func (p *parser) parseLine(line string, number int) error {
 		return p.parseVersion(word, value)
 	case value == "" && word != "keep":
 		return fmt.Errorf("%.40q needs a value", word)
-	case word != "works" && word != "finding":
+	case word == "file":
+		return p.parseFile(value)
+	case word != "works" && word != "finding" && word != "failure":
 		return p.parseField(word, value)
 	}
 	if err := p.endEntry(); err != nil {
 		return err
 	}
-	if word == "works" {
+	switch word {
+	case "works":
 		p.file.Working = append(p.file.Working, Working{value, p.takeComments()})
-		return nil
+	case "failure":
+		p.failure = &Failure{Title: value, Comments: p.takeComments()}
+	default:
+		p.entry = &Entry{Anomaly: plan.Anomaly{Kind: value}, Comments: p.takeComments()}
 	}
-	p.entry = &Entry{Anomaly: plan.Anomaly{Kind: value}, Comments: p.takeComments()}
 	p.entryLine = number
+	return nil
+}
+
+// parseFile reads the line that completes a known failure.
+func (p *parser) parseFile(name string) error {
+	if p.failure == nil {
+		return errors.New(`"file" has no line "failure" above it`)
+	}
+	p.failure.File = name
+	p.failure.Comments = append(p.failure.Comments, p.takeComments()...)
+	p.file.Failures = append(p.file.Failures, *p.failure)
+	p.failure = nil
 	return nil
 }
 
@@ -192,7 +215,7 @@ func (p *parser) parseVersion(word, value string) error {
 
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
-	const words = "works, finding, request, with, client, needs, missing, extra, column, message and keep"
+	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, failure and file"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)
@@ -236,6 +259,9 @@ func (p *parser) parseField(word, value string) error {
 }
 
 func (p *parser) endEntry() error {
+	if p.failure != nil {
+		return fmt.Errorf("the failure of line %d has no file", p.entryLine)
+	}
 	e := p.entry
 	if e == nil {
 		return nil

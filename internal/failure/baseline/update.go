@@ -154,3 +154,15 @@ func (f *File) SetWorking(before *File, names []string) {
 func (f *File) Works(request string) bool {
 	return f != nil && slices.ContainsFunc(f.Working, func(w Working) bool { return w.Name == request })
 }
+
+// AddFailure adds a known failure, unless its file is listed.
+func (f *File) AddFailure(title, file string) {
+	if !slices.Contains(f.Files(), file) {
+		f.Failures = append(slices.Clip(f.Failures), Failure{Title: title, File: file})
+	}
+}
+
+// DropFailure takes out the known failure of a file.
+func (f *File) DropFailure(file string) {
+	f.Failures = slices.DeleteFunc(slices.Clone(f.Failures), func(known Failure) bool { return known.File == file })
+}

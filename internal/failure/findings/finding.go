@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/stored"
 	"github.com/terrella-go/terrella/internal/failure/migrate"
 	"github.com/terrella-go/terrella/internal/failure/plan"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
@@ -51,7 +51,7 @@ type Finding struct {
 	// Path is the site's file relative to the repository's root, with slashes, or empty if it is
 	// not known.
 	Path string `json:"path,omitempty"`
-	// Wrong, Stuck and Own are those of samebug.Check.
+	// Wrong, Stuck and Own are those of results.Symptom.
 	Wrong string `json:"wrong,omitempty"`
 	Stuck bool   `json:"stuck,omitempty"`
 	Own   bool   `json:"gave_up,omitempty"`
@@ -106,7 +106,7 @@ func FromFile(f *plan.File, name string) *Finding {
 		Site: f.Site, Shrunk: f.Shrunk != nil, Seed: f.Plan.Seed, Schedule: first.Schedule, Events: first.Events,
 		File: name, Steps: f.Found.Step, At: f.Found.Time, Race: f.Versions.Race, Notice: f.Notice(),
 	}
-	out.Wrong, out.Stuck, out.Own, out.Cause = f.Wrong, f.Stuck, samebug.In(f).Own, f.Cause
+	out.Wrong, out.Stuck, out.Own, out.Cause = f.Wrong, f.Stuck, results.FailureIn(f).Own(), f.Cause
 	out.Signature, out.StrictDisk = f.Signature, f.StrictDisk
 	if f.Anomalies != nil {
 		out.Anomalies, out.Call = f.Anomalies, f.Call

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
@@ -31,15 +33,16 @@ func Join(found []*Finding, counted []Counted, record *Record) {
 	}
 }
 
-// Failure returns what package samebug knows of a finding.
-func (f *Finding) Failure() *samebug.Failure {
-	check := samebug.Check{
-		Property: f.Property, Func: f.Site.Declared(), Assertion: f.Site.Assertion, Inside: f.Site.Inside,
-		Wrong: f.Wrong, Stuck: f.Stuck, Own: f.Own,
+// Failure returns the failure that a finding stores, as far as failures are compared.
+func (f *Finding) Failure() *results.Failure {
+	failure := &results.Failure{
+		Property: f.Property, Message: f.Message, Site: f.Site, Wrong: f.Wrong, Stuck: f.Stuck,
+		Signature: f.Signature, Anomalies: f.Anomalies, Cause: f.Cause,
 	}
-	return &samebug.Failure{
-		Check: check, Site: f.Site, Message: f.Message, Signature: f.Signature, Anomalies: f.Anomalies, Cause: f.Cause,
+	if f.Own {
+		failure.Ended = plan.ByPanic
 	}
+	return failure
 }
 
 // investigated reports whether enough is known of a finding for package samebug to sort it. It has a
@@ -146,7 +149,7 @@ func byBug(found []*Finding) (groups [][]*Finding) {
 		}
 	}
 	for _, list := range byTest {
-		var failures []*samebug.Failure
+		var failures []*results.Failure
 		for _, f := range list {
 			failures = append(failures, f.Failure())
 		}

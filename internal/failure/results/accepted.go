@@ -23,16 +23,16 @@ type Accepted struct {
 	Moved *plan.Cause `json:"moved,omitempty"`
 }
 
-// HasCause reports whether the kind is a file that covers a fault at its call sites. Only minimizing may tell whether a
-// failure is of that kind.
-func (a Accepted) HasCause() bool { return a.File && !a.Finding }
+// IsJudged reports whether the kind is a file that the search compares failures with, and not the world. Only minimizing
+// may tell whether a failure is of that kind.
+func (a Accepted) IsJudged() bool { return a.File && !a.Finding }
 
 // Passed reports whether a world came to its end without a failure, apart from accepted ones.
 func (o *Outcome) Passed() bool { return o.Failure == nil && !o.Halted }
 
-// AvoidedFile reports whether a world has left out a fault that leads to the failure of an accepted file.
+// AvoidedFile reports whether a world has been run without the bug of an accepted file.
 func (o *Outcome) AvoidedFile() bool {
-	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.HasCause() && a.Occurred })
+	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.IsJudged() && a.Occurred })
 }
 
 // An AcceptedCount says how many worlds had a kind of failure.

@@ -1,8 +1,6 @@
 package results
 
 import (
-	"strings"
-
 	"github.com/terrella-go/terrella/internal/failure/plan"
 )
 
@@ -13,7 +11,7 @@ func (o *Outcome) File(p plan.Plan) *plan.File {
 	}
 	f := o.Failure
 	return &plan.File{
-		Property: f.Property, Message: f.Message, Signature: f.SignatureLines(), Wrong: f.Wrong,
+		Property: f.Property, Message: f.Message, Signature: f.Signature, Wrong: f.Wrong,
 		Anomalies: f.Anomalies, Node: f.Node, Site: f.Site, Ended: f.Ended, Waits: f.Waits, Stuck: f.Stuck,
 		Found: o.Found(), Plan: p, PlanHash: p.Hash(), Installation: o.Installation, Swept: o.Sweep != nil,
 	}
@@ -23,7 +21,7 @@ func (o *Outcome) File(p plan.Plan) *plan.File {
 func FailureIn(f *plan.File) *Failure {
 	return &Failure{
 		Property: f.Property, Message: f.Message, Site: f.Site, Ended: f.Ended, Waits: f.Waits, Node: f.Node,
-		Stuck: f.Stuck, Wrong: f.Wrong, Signature: strings.Join(f.Signature, "\n"), Anomalies: f.Anomalies,
+		Stuck: f.Stuck, Wrong: f.Wrong, Signature: f.Signature, Anomalies: f.Anomalies, Cause: f.Cause,
 	}
 }
 

@@ -168,7 +168,7 @@ func ByRequest(a, b plan.Anomaly) int {
 }
 
 // haveAnomalies reports whether two failures can be compared by their anomalies.
-func haveAnomalies(a, b *Failure) bool {
+func haveAnomalies(a, b *results.Failure) bool {
 	return a != nil && b != nil && len(a.Anomalies) > 0 && len(b.Anomalies) > 0
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
@@ -81,7 +82,7 @@ func InWindow(c *plan.Cause, hit faults.Hit) bool {
 // given the sites around the triggering fault in today's program, and a function that replays the plan
 // with that fault at one of them. Each saved site becomes the nearest one with its coarse key at which
 // the plan fails with the very same message, and so is still about the same values.
-func Moved(saved *Failure, around *faults.Window, replay func(faults.Fault) *Failure) *plan.Cause {
+func Moved(saved *results.Failure, around *faults.Window, replay func(faults.Fault) *results.Failure) *plan.Cause {
 	if around == nil {
 		return nil
 	}

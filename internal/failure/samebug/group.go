@@ -3,11 +3,12 @@ package samebug
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // SameSymptom reports whether one of two failures covers the symptom of the other.
-func SameSymptom(a, b *Failure) bool {
+func SameSymptom(a, b *results.Failure) bool {
 	if haveAnomalies(a, b) {
 		return ShowsAny(a.Anomalies, b.Anomalies)
 	}
@@ -19,7 +20,7 @@ func SameSymptom(a, b *Failure) bool {
 
 // SameBug reports whether two minimized failures of one test are probably one bug. One bug may trip
 // several checks, so failures whose windows open together are one whatever their symptoms.
-func SameBug(a, b *Failure) bool {
+func SameBug(a, b *results.Failure) bool {
 	x, y := a.Cause, b.Cause
 	switch {
 	case haveAnomalies(a, b):
@@ -31,17 +32,17 @@ func SameBug(a, b *Failure) bool {
 	case x == nil || y == nil:
 		return x == y
 	}
-	return a.Own || x.Class == y.Class || bothExact(x, y) && overlap(x, y)
+	return a.Own() || x.Class == y.Class || bothExact(x, y) && overlap(x, y)
 }
 
 // Apart reports whether their windows show that two failures are different bugs.
-func Apart(a, b *Failure) bool {
+func Apart(a, b *results.Failure) bool {
 	x, y := a.Cause, b.Cause
 	namesValues := a.Wrong == string(trace.Missing) || a.Wrong == string(trace.Doubled)
 	switch {
 	case haveAnomalies(a, b): // these have no windows that matter
 		return false
-	case a.Own && !namesValues: // a panic names its bug, whichever fault has led to it
+	case a.Own() && !namesValues: // a panic names its bug, whichever fault has led to it
 		return false
 	case !bothExact(x, y):
 		return disjoint(x, y) && x.HasWindow() && y.HasWindow()
@@ -53,11 +54,11 @@ func Apart(a, b *Failure) bool {
 
 // Repeats reports whether a report that shows one failure of a bug may leave out another. A window
 // that depends on the schedule differs from run to run, so there one common line is enough.
-func Repeats(shown, b *Failure) bool {
+func Repeats(shown, b *results.Failure) bool {
 	if !CoversSymptom(shown, b) {
 		return false
 	}
-	if shown.Own || haveAnomalies(shown, b) {
+	if shown.Own() || haveAnomalies(shown, b) {
 		return true
 	}
 	if !bothExact(shown.Cause, b.Cause) {
@@ -70,7 +71,7 @@ func Repeats(shown, b *Failure) bool {
 
 // Group sorts some failures into bugs. It returns the indexes of each bug's failures, in order. A vague
 // failure that fits two bugs joins the first, and does not make one bug of them.
-func Group(all []*Failure) (groups [][]int) {
+func Group(all []*results.Failure) (groups [][]int) {
 	sorted := make([]bool, len(all))
 	for first := range all {
 		if sorted[first] {

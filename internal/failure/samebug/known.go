@@ -16,17 +16,17 @@ func SweptFault(o *results.Outcome) *faults.Hit {
 	return o.Sweep.Struck
 }
 
-// Explains reports whether the outcome of a world is enough to tell that it has failed by this bug.
-func (f *Failure) Explains(o *results.Outcome) bool {
+// Explains reports whether the outcome of a world is enough to tell that it has failed by the bug of f.
+func Explains(f *results.Failure, o *results.Outcome) bool {
 	hit := SweptFault(o)
 	switch {
-	case !CoversSymptom(f, Of(o.Failure)):
+	case !CoversSymptom(f, o.Failure):
 		return false
-	case haveAnomalies(f, Of(o.Failure)):
+	case haveAnomalies(f, o.Failure):
 		return true
 	case f.Cause == nil:
 		return len(o.Faults) == 0
-	case f.Own && f.Wrong == "":
+	case f.Own() && f.Wrong == "":
 		return true
 	case hit == nil:
 		return false

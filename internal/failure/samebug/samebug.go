@@ -27,7 +27,7 @@ import (
 
 // Reproduces reports whether b shows the failure a again, in the same binary. It has to fail at the same
 // line, but its message may be shorter or name other things. Either failure may be nil.
-func Reproduces(a, b *Failure) bool {
+func Reproduces(a, b *results.Failure) bool {
 	switch {
 	case a == nil || b == nil:
 		return false
@@ -35,7 +35,7 @@ func Reproduces(a, b *Failure) bool {
 		return false
 	case a.Site.Func != b.Site.Func, a.Site.Line != b.Site.Line:
 		return false
-	case a.Fate.contradicts(b.Fate):
+	case contradicts(a.Fate, b.Fate):
 		return false
 	case haveAnomalies(a, b) && !slices.ContainsFunc(b.Anomalies, sawSameAs(a.Anomalies[0])):
 		return false
@@ -51,12 +51,9 @@ func Reproduces(a, b *Failure) bool {
 	return hasSimilar(a.Signature, b.Signature[0])
 }
 
-// ReproducedBy is [Reproduces] for the failure of a world, which may be nil.
-func (f *Failure) ReproducedBy(b *results.Failure) bool { return Reproduces(f, Of(b)) }
-
 // SharesDetail reports whether two failures have a line in common below the first line of their messages, or have no
 // such lines to compare. "The audit fails" is about another bug if it lists a letter than if it lists a payment.
-func SharesDetail(a, b *Failure) bool {
+func SharesDetail(a, b *results.Failure) bool {
 	lines, others := Signature(a.Message), Signature(b.Message)
 	if a.Wrong != "" || haveAnomalies(a, b) || len(lines) < 2 || len(others) < 2 {
 		return true
@@ -66,7 +63,7 @@ func SharesDetail(a, b *Failure) bool {
 
 // Recurs reports whether b, which may be nil, is a saved failure. An edit may rename a function, move
 // lines or reword a message, so one of them that stays is enough.
-func Recurs(saved, b *Failure) bool {
+func Recurs(saved, b *results.Failure) bool {
 	if b == nil || saved.Property != b.Property && saved.Property != results.Broader(b.Property) {
 		return false
 	}
@@ -85,7 +82,7 @@ func Recurs(saved, b *Failure) bool {
 
 // Covers reports whether a minimized failure shows nothing that a known one does not: it has the known
 // symptom, and the known cause.
-func Covers(known, b *Failure) bool {
+func Covers(known, b *results.Failure) bool {
 	if !CoversSymptom(known, b) {
 		return false
 	}
@@ -102,11 +99,11 @@ func Covers(known, b *Failure) bool {
 
 // CoversSymptom is the half of [Covers] that needs no minimizing. The same check has to fail, and each
 // line of its signature has to be known. The failure b may be nil.
-func CoversSymptom(known, b *Failure) bool {
+func CoversSymptom(known, b *results.Failure) bool {
 	switch {
 	case haveAnomalies(known, b):
 		return Subtract(b.Anomalies, known.Anomalies) == nil
-	case b == nil || known.Check != b.Check && known.Check != b.Check.broader():
+	case b == nil || known.Symptom() != b.Symptom() && known.Symptom() != b.Broader().Symptom():
 		return false
 	case len(known.Signature) == 0 || len(b.Signature) == 0:
 		return coversWithoutSignature(known, b)

@@ -29,7 +29,7 @@ func places(names string) (list []faults.Place) {
 type edit = func(*plan.File)
 
 // failure returns a letter that a kill loses after its acknowledgement, with some edits.
-func failure(edits ...edit) *Failure {
+func failure(edits ...edit) *results.Failure {
 	f := &plan.File{
 		Site:  plan.Site{Func: "shop.TestShop.func1", File: "shop_test.go", Line: 30},
 		Cause: &plan.Cause{Class: "kill", Sites: places("ack/mail open/mail"), Exact: true},
@@ -38,7 +38,7 @@ func failure(edits ...edit) *Failure {
 	for _, change := range edits {
 		change(f)
 	}
-	return In(f)
+	return results.FailureIn(f)
 }
 
 func says(message string) edit {
@@ -66,7 +66,7 @@ func TestThreeQuestions(t *testing.T) {
 	usual, leftover := failure(), says("a file is left\nsee the audit")
 	for _, c := range []struct {
 		what string
-		a, b *Failure
+		a, b *results.Failure
 		yes  string
 	}{
 		{"itself", usual, usual, all},
@@ -116,19 +116,19 @@ func TestThreeQuestions(t *testing.T) {
 }
 
 func TestFatesTellBugsApart(t *testing.T) {
-	dropped := Fate{Finding: "lost", Holder: "billing", Acknowledged: true, Reached: []string{"web", "billing"}}
+	dropped := results.Fate{Finding: "lost", Holder: "billing", Acknowledged: true, Reached: []string{"web", "billing"}}
 	for what, c := range map[string]struct {
-		small Fate
+		small results.Fate
 		same  bool
 	}{
 		"the same loss":        {dropped, true},
-		"no value":             {Fate{}, true},
-		"it comes as far":      {Fate{Reached: dropped.Reached}, true},
-		"it stops earlier":     {Fate{Reached: []string{"web"}}, false},
-		"another holder":       {Fate{Finding: "lost", Holder: "web", Acknowledged: true}, false},
-		"no acknowledgement":   {Fate{Finding: "lost", Holder: "billing"}, false},
-		"the holder is stuck":  {Fate{Waits: map[string][]string{"billing": {"bill.go:9"}}}, false},
-		"a bystander is stuck": {Fate{Waits: map[string][]string{"web": {"web.go:9"}}}, true},
+		"no value":             {results.Fate{}, true},
+		"it comes as far":      {results.Fate{Reached: dropped.Reached}, true},
+		"it stops earlier":     {results.Fate{Reached: []string{"web"}}, false},
+		"another holder":       {results.Fate{Finding: "lost", Holder: "web", Acknowledged: true}, false},
+		"no acknowledgement":   {results.Fate{Finding: "lost", Holder: "billing"}, false},
+		"the holder is stuck":  {results.Fate{Waits: map[string][]string{"billing": {"bill.go:9"}}}, false},
+		"a bystander is stuck": {results.Fate{Waits: map[string][]string{"web": {"web.go:9"}}}, true},
 	} {
 		a, b := failure(), failure()
 		a.Fate, b.Fate = &dropped, &c.small
@@ -141,16 +141,16 @@ func TestFatesTellBugsApart(t *testing.T) {
 func TestGroups(t *testing.T) {
 	panics, pay := func(f *plan.File) { f.Ended = plan.ByPanic }, at("rename/pay")
 	for what, c := range map[string]struct {
-		all  []*Failure
+		all  []*results.Failure
 		want [][]int
 	}{
-		"two windows":              {[]*Failure{failure(), failure(pay)}, [][]int{{0}, {1}}},
-		"two checks of one window": {[]*Failure{failure(), failure(says("the queue is empty"))}, [][]int{{0, 1}}},
-		"two inexact windows":      {[]*Failure{failure(inexact), failure(at("ack/pay poll"), inexact)}, [][]int{{0}, {1}}},
-		"one panic":                {[]*Failure{failure(panics), failure(panics, pay)}, [][]int{{0, 1}}},
-		"a vague one between":      {[]*Failure{failure(at("read"), inexact), failure(), failure(pay)}, [][]int{{0, 1}, {2}}},
-		"an old one between":       {[]*Failure{failure(released), failure(), failure(at("ack/pay"))}, [][]int{{0, 1}, {2}}},
-		"two of an old bucket":     {[]*Failure{failure(released), failure(pay, released)}, [][]int{{0, 1}}},
+		"two windows":              {[]*results.Failure{failure(), failure(pay)}, [][]int{{0}, {1}}},
+		"two checks of one window": {[]*results.Failure{failure(), failure(says("the queue is empty"))}, [][]int{{0, 1}}},
+		"two inexact windows":      {[]*results.Failure{failure(inexact), failure(at("ack/pay poll"), inexact)}, [][]int{{0}, {1}}},
+		"one panic":                {[]*results.Failure{failure(panics), failure(panics, pay)}, [][]int{{0, 1}}},
+		"a vague one between":      {[]*results.Failure{failure(at("read"), inexact), failure(), failure(pay)}, [][]int{{0, 1}, {2}}},
+		"an old one between":       {[]*results.Failure{failure(released), failure(), failure(at("ack/pay"))}, [][]int{{0, 1}, {2}}},
+		"two of an old bucket":     {[]*results.Failure{failure(released), failure(pay, released)}, [][]int{{0, 1}}},
 	} {
 		if diff := cmp.Diff(c.want, Group(c.all)); diff != "" {
 			t.Errorf("%s: (-want +got)\n%s", what, diff)
@@ -182,7 +182,7 @@ func TestCauseFollowsAnEditOnlyIfItsPlanFailsAsBefore(t *testing.T) {
 		return list
 	}
 	around := &faults.Window{Earlier: hits("open/pay ack/pay"), Later: hits("poll poll ack/moved open/moved")}
-	moved := Moved(failure(), around, func(f faults.Fault) *Failure {
+	moved := Moved(failure(), around, func(f faults.Fault) *results.Failure {
 		if strings.HasSuffix(f.Kind, "/pay") {
 			return nil
 		}
@@ -191,8 +191,8 @@ func TestCauseFollowsAnEditOnlyIfItsPlanFailsAsBefore(t *testing.T) {
 	if diff := cmp.Diff(failure(at("ack/moved open/moved")).Cause, moved); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
-	for _, replayed := range []*Failure{nil, failure(says("the letter 8 has not been stored"))} {
-		if moved := Moved(failure(), around, func(faults.Fault) *Failure { return replayed }); moved != nil {
+	for _, replayed := range []*results.Failure{nil, failure(says("the letter 8 has not been stored"))} {
+		if moved := Moved(failure(), around, func(faults.Fault) *results.Failure { return replayed }); moved != nil {
 			t.Errorf("after the replay %+v the cause is %v; want none", replayed, moved)
 		}
 	}
@@ -248,7 +248,7 @@ func TestSharesDetail(t *testing.T) {
 		"the audit fails:\npayment-4 is not done":                       false,
 		"the audit fails:": true,
 	} {
-		if got := SharesDetail(&Failure{Message: letter}, &Failure{Message: other}); got != want {
+		if got := SharesDetail(&results.Failure{Message: letter}, &results.Failure{Message: other}); got != want {
 			t.Errorf("%q: got %t", other, got)
 		}
 	}

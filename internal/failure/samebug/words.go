@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
 // This file has the lenient comparisons of messages. Covers uses them only for files without a signature.
@@ -41,7 +43,7 @@ func hasSimilar(lines []string, line string) bool {
 
 // coversWithoutSignature compares the messages of one check if a failure has no signature. A file that
 // was accepted with release 29d296cd has to go on covering its bug, so similar lines are enough.
-func coversWithoutSignature(known, b *Failure) bool {
+func coversWithoutSignature(known, b *results.Failure) bool {
 	if !multiline(known.Message) && !multiline(b.Message) {
 		return known.Wrong != "" || similar(known.Message, b.Message)
 	}

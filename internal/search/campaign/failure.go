@@ -11,7 +11,6 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/findings"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
@@ -33,14 +32,12 @@ func (c *Campaign) investigate(ctx context.Context, a *assignment) {
 func (c *Campaign) check(ctx context.Context, a *assignment) (isNew bool) {
 	g, w := a.group, a.world
 	alone := c.inNewProcesses(ctx, g.target)
-	if a.novelty == search.Repetition {
-		explains, rest := g.known.Subtract(alone, w.Outcome)
-		if explains >= 0 {
-			c.countFor(g, g.findings[explains])
-			return false
-		}
-		w.Outcome = rest
+	like, rest := g.known.Judge(alone, w.Outcome)
+	if like >= 0 {
+		c.countFor(g, g.findings[like])
+		return false
 	}
+	w.Outcome = rest
 	again := pool.Task{Case: w.Case, Options: worker.Options{Brief: true}}
 	first, second := alone(again), alone(again)
 	switch {

@@ -35,12 +35,12 @@ func (w *world) compare(other *world) int {
 }
 
 // symptom returns an empty failure for a world whose only fault is that its runs differ.
-func (w *world) symptom() *samebug.Failure {
-	return cmp.Or(samebug.Of(w.Failure), new(samebug.Failure))
+func (w *world) symptom() *results.Failure {
+	return cmp.Or(w.Failure, new(results.Failure))
 }
 
 func (w *world) acceptsFiles() bool {
-	return slices.ContainsFunc(w.Accepted, results.Accepted.HasCause)
+	return slices.ContainsFunc(w.Accepted, results.Accepted.IsJudged)
 }
 
 // A family has the failures of one check of a target. They are investigated one at a time, since what
@@ -58,7 +58,7 @@ type family struct {
 
 type familyKey struct {
 	Target
-	samebug.Check
+	results.Symptom
 	diverged bool
 }
 
@@ -99,7 +99,7 @@ const (
 
 // note adds a failing world to its group. The lock is held.
 func (c *Campaign) note(t *target, w *world) {
-	id := familyKey{t.Target, w.symptom().Check, w.Divergence != ""}
+	id := familyKey{t.Target, w.symptom().Symptom(), w.Divergence != ""}
 	fam := c.families[id]
 	if fam == nil {
 		fam = &family{target: t, byKey: make(map[groupKey]*group)}

@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/findings"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search"
 )
 
@@ -23,15 +22,12 @@ func findingOf(t *target, w *world, message string) *findings.Finding {
 		out.Faults += n
 	}
 	if x := w.Failure; x != nil {
-		out.Kind, out.Property, out.Message, out.Site = findings.KindOf(x.Ended), x.Property, x.Message, x.Site
-		out.Signature, out.Wrong, out.Stuck, out.Own = x.SignatureLines(), x.Wrong, x.Stuck, samebug.Of(x).Own
+		out.Kind, out.Property, out.Message, out.Site = findings.KindOf(x.Ended), x.Property, x.Message, x.Place()
+		out.Signature, out.Wrong, out.Stuck, out.Own = x.Signature, x.Wrong, x.Stuck, x.Own()
 		if len(x.Anomalies) > 0 {
 			out.Anomalies, out.Call = x.Anomalies, t.Call
 		}
 		out.Steps, out.At = x.Step, plan.Duration(x.At)
-		if x.Waits != nil && x.Site.Func == "" {
-			out.Site = *x.Waits
-		}
 	} else {
 		out.Kind, out.Message = findings.Nondeterminism, w.Divergence
 	}

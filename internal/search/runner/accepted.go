@@ -50,7 +50,7 @@ func (r *Runner) ReportAbsent(kinds results.AcceptedCounts, runs string) {
 			n.Name, runs, outside.Line(n.Reason))
 		if n.File { // a rare failure need not occur in any of the runs
 			occurs, verdict := r.stillOccurs(n.Name)
-			if occurs {
+			if occurs || r.reportFixed(n.Name, verdict) {
 				continue
 			}
 			text = fmt.Sprintf("an accepted failure did not occur; if it is fixed, take out its AcceptFile (%s)\n%s",
@@ -72,7 +72,7 @@ func (r *Runner) reportImprecise(kinds results.AcceptedCounts) {
 		}
 		switch file, err := accept.Read(n.Name); {
 		case err != nil: // the worlds have failed for that
-		case file.Anomalies != nil:
+		case file.Cause == nil, file.Anomalies != nil:
 		case !file.Cause.HasPaths():
 			r.Warn(fmt.Sprintf("the accepted file %s is from an earlier release and lacks the whole call path, so it "+
 				"may also cover another bug. To make it precise, run this in the test's directory, and accept the file "+
@@ -91,7 +91,7 @@ func (r *Runner) strictWorlds(file *plan.File) trial.Worlds {
 		strict := t
 		strict.Unaccept = true
 		o := r.host.Run(strict)
-		if o.Failure != nil && !samebug.Recurs(samebug.In(file), samebug.Of(o.Failure)) {
+		if o.Failure != nil && !samebug.Recurs(results.FailureIn(file), o.Failure) {
 			return r.host.Run(t)
 		}
 		return o

@@ -18,13 +18,14 @@ import (
 	"github.com/terrella-go/terrella/internal/search/runner/options"
 )
 
-// Each world compares its findings with the test's baseline by itself. This file reads the baseline, says what remains
-// of it, and updates it.
+// This file reads the test's baseline, says what remains of it, and updates its findings. Its other failures are
+// updated in learn.go.
 
-// Baseline returns the test's baseline, or nil. Updating says that its worlds have to accept all findings.
-func (r *Runner) Baseline() (_ *baseline.File, updating bool) { return r.baseline, r.updatesBaseline() }
+// Baseline returns the test's baseline as it is now, or nil.
+func (r *Runner) Baseline() *baseline.File { return r.baseline }
 
-func (r *Runner) updatesBaseline() bool {
+// UpdatesBaseline reports whether the worlds have to accept all findings, since they are about to be written down.
+func (r *Runner) UpdatesBaseline() bool {
 	return r.options.Baseline == options.UpdateBaseline && !r.config.Planted
 }
 
@@ -44,6 +45,12 @@ func (r *Runner) readBaseline() {
 		r.t.Fatalf("sim: the baseline can't be read: %s\nFix the file, or delete it and write it anew:\n    %s",
 			outside.Line(err.Error()), report.UpdateCommand(r.t.Name()))
 	}
+	for _, name := range r.baseline.Files() {
+		if err := r.checkKnown(name); err != nil {
+			r.t.Fatalf("sim: %s lists a failure that can't be used: %s\nRestore its file, or take it out of the baseline.",
+				r.baselineName(), outside.Lines(err.Error()))
+		}
+	}
 }
 
 // knowsSaved reports whether the baseline covers a saved failure, given the run of its plan. That run decides for the
@@ -57,7 +64,7 @@ func (r *Runner) knowsSaved(f *options.File, o *pool.Outcome) bool {
 				saved[i].PowerFailure = o.Serial.Known[0].PowerFailure
 			}
 		}
-		return r.baseline.Covers(saved) || r.updatesBaseline()
+		return r.baseline.Covers(saved) || r.UpdatesBaseline()
 	}
 	isOfItsKind := func(a plan.Anomaly) bool { return results.Broader(a.Kind) == results.Broader(f.Property) }
 	return o.Serial != nil && slices.ContainsFunc(o.Serial.Known, isOfItsKind)
@@ -65,13 +72,13 @@ func (r *Runner) knowsSaved(f *options.File, o *pool.Outcome) bool {
 
 // remaining says how many known findings there are, or returns "" if there are none.
 func (r *Runner) remaining() string {
-	return baseline.Remaining(len(r.baseline.Findings()), filepath.ToSlash(r.baselineName()))
+	return baseline.Remaining(r.baseline.Len(), filepath.ToSlash(r.baselineName()))
 }
 
 // describeKnown says what a search has seen of the baseline, or returns "".
 func (s *testSearch) describeKnown() string {
 	text := s.remaining()
-	if text == "" || s.updatesBaseline() {
+	if len(s.baseline.Findings()) == 0 || s.UpdatesBaseline() {
 		return ""
 	}
 	met, gone := 0, 0
@@ -132,7 +139,7 @@ func (s *testSearch) saveBaseline() {
 func (s *testSearch) finishUpdate() (complete bool) {
 	s.t.Helper()
 	c := s.sum.Serial.Comparison
-	if !s.updatesBaseline() || c == nil {
+	if !s.UpdatesBaseline() || c == nil {
 		return true
 	}
 	addAll := func(f *baseline.File) []plan.Anomaly {

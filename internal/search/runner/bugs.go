@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
@@ -37,19 +38,13 @@ func (s *testSearch) knownBugs() (list search.Known) {
 func (s *testSearch) triage(w search.World) (goOn bool) {
 	s.t.Helper()
 	defer s.console.endStages()
-	known, first := s.knownBugs(), w.Outcome
-	novelty, like := known.Triage(&first.Outcome)
-	if novelty != search.Explained && w.Sweep == nil {
-		var explains int
-		explains, w.Outcome = known.Subtract(pool.Serial(s.host.Run), first)
-		if explains >= 0 {
-			novelty, like = search.Explained, explains
-		}
-	}
-	if novelty >= search.Frequent {
+	first := w.Outcome
+	like, rest := s.knownBugs().Judge(pool.Serial(s.host.Run), first)
+	if like >= 0 {
 		s.bugs[like].worlds++
 		return !s.host.Late()
 	}
+	w.Outcome = rest
 	acceptedBy := s.investigate(w)
 	if acceptedBy != "" {
 		s.sum.Accepted.Occurred(acceptedBy, &first.Outcome)
@@ -71,7 +66,7 @@ func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 	}
 	f := result.Smallest().Failure
 	b := &bug{title: report.Title(f), report: s.reportOf(w, result), file: result.Saved.Name, worlds: 1}
-	b.Failure, b.Swept = samebug.Of(f).With(result.Location.Cause), w.Sweep != nil
+	b.Failure, b.Swept = f.With(result.Location.Cause), w.Sweep != nil
 	b.explanation = result.Explanation
 	if file := result.Saved.File; file != nil {
 		b.Anomalies = file.Anomalies
@@ -114,7 +109,7 @@ func (s *testSearch) reportBugs() {
 		return
 	}
 	s.writeOverview()
-	var failures []*samebug.Failure
+	var failures []*results.Failure
 	for _, b := range all {
 		failures = append(failures, b.Failure)
 	}

@@ -117,7 +117,7 @@ func (s *testSearch) noteKnown(w search.World) {
 		return
 	}
 	isNew := s.known.add(w, w.Serial.Known, w.Source == search.Source(s.scenarios))
-	if isNew && s.updatesBaseline() {
+	if isNew && s.UpdatesBaseline() {
 		s.saveBaseline()
 	}
 }

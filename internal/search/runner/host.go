@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/branches"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
@@ -77,7 +78,7 @@ func (h *host) run(t pool.Task) *pool.Outcome {
 	if t.Verify {
 		run = h.twice
 	}
-	o := h.judge(run(t))
+	o := h.judge(search.Decide(pool.Serial(h.once), t, run(t)))
 	if o.Divergence != "" { // it quotes events
 		o.Divergence = o.Trace(trace.Meta{}).Secrets.Mask(o.Divergence)
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/search/runner/options"
 )
 
 // This file has the reasons why a test fails although each of its worlds has passed.
@@ -60,7 +59,6 @@ func (s *testSearch) idleFlags() (reasons []string) {
 			reasons = append(reasons, flag+" has no effect: the test does not use workload.Serial")
 		}
 	}
-	needsSerial("-sim.baseline", s.options.Baseline != options.UseBaseline)
 	needsSerial("-sim.overview", s.options.Overview != "")
 	needsSerial("-sim.since", s.options.Since != "")
 	return reasons

@@ -7,12 +7,14 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/baseline"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -55,7 +57,8 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	}
 	r.cores = max(cmp.Or(c.Parallel, runtime.GOMAXPROCS(0)), 1)
 	r.test.Deadline, _ = t.Deadline()
-	r.host = &host{console: r.console, program: p, test: r.test, command: r.command}
+	judged := &withoutKnown{Program: p, moved: make(map[string]*plan.Cause)}
+	r.host = &host{console: r.console, program: judged, test: r.test, command: r.command}
 	r.host.fresh, r.host.cold = c.Fresh, c.Fresh || c.Cold
 	r.host.branches = r.newBranches()
 	t.Cleanup(r.host.closeSnapshots)
@@ -116,7 +119,9 @@ func (r *Runner) Test() {
 	case o.Replay != nil:
 		r.replay(o.Replay)
 	default:
-		r.newSearch().run()
+		for isDone := false; !isDone; {
+			isDone = r.newSearch().run()
+		}
 	}
 }
 
@@ -132,6 +137,21 @@ func (r *Runner) Case(c plan.Case) {
 		s.investigate(search.World{Outcome: o, Source: search.One(c)})
 		s.reportBugs()
 	}
+}
+
+// Known runs the world of a case that has failed, and returns that run if the test knows all its failures. Otherwise it
+// returns nil. An update of the baseline first adds them.
+func (r *Runner) Known(c plan.Case) *pool.Outcome {
+	r.t.Helper()
+	r.host.around.save()
+	if r.UpdatesBaseline() {
+		(&testSearch{Runner: r}).learn(c)
+	}
+	o := r.host.Run(pool.Task{Case: c})
+	if o.Failure != nil || !slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {
+		return nil
+	}
+	return o
 }
 
 // Warn tells the user something, also where the output of tests that pass is dropped.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/migrate"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -43,6 +42,9 @@ func (s *testSearch) runSaved() {
 	saved := s.readSaved()
 	saved.passed = func(o *pool.Outcome) { s.noteKnown(search.World{Outcome: o, Source: saved}) }
 	for w := range (search.Sources{saved}).Worlds(pool.Serial(s.host.Run)) {
+		if s.UpdatesBaseline() && s.learnSaved(saved, w) {
+			continue
+		}
 		if len(w.Failure.Anomalies) > 0 {
 			s.found.add(w, w.Failure.Anomalies, false)
 		}
@@ -62,6 +64,15 @@ func (s *testSearch) runSaved() {
 	}
 }
 
+// learnSaved adds a failure that has come from a saved file to the baseline, and reports whether that was possible.
+func (s *testSearch) learnSaved(saved *savedFailures, w search.World) bool {
+	s.t.Helper()
+	if saved.file != nil && s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
+		return true
+	}
+	return s.learn(w.Case)
+}
+
 // addSaved adds the bug of a saved file that still fails.
 func (s *testSearch) addSaved(f *options.File, t *trial.Trial) {
 	s.t.Helper()
@@ -73,9 +84,9 @@ func (s *testSearch) addSaved(f *options.File, t *trial.Trial) {
 	}
 	b := &bug{title: report.Title(o.Failure), file: f.Name, saved: true}
 	b.report, b.explanation = s.replayReport(f, t)
-	b.Failure = samebug.Of(o.Failure)
+	b.Failure = o.Failure
 	if o == t.Base && t.Judge().Fails() { // a variation may fail by another cause
-		b.Cause = f.Cause
+		b.Failure = o.Failure.With(f.Cause)
 	}
 	s.bugs = append(s.bugs, b)
 }

@@ -23,7 +23,7 @@ func (s *testSearch) newScenarios() *sweep.Scenarios {
 	if s.options.Seed == nil {
 		source.Seed++ // so that the seed in a report tells the sweep from the first storm
 	}
-	if s.options.Sweep == 0 && !s.updatesBaseline() {
+	if s.options.Sweep == 0 && !s.UpdatesBaseline() {
 		source.Budget = usualBudget()
 	}
 	return source

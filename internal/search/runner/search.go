@@ -33,6 +33,8 @@ type testSearch struct {
 	hasSevere    bool          // some finding is not minor
 	sinceSevere  time.Duration // the cost of the worlds since then
 
+	hasLearned bool // it has added a failure to the baseline; see learn
+
 	captured capturedVariables
 	recheck  *recheck
 	progress progress
@@ -86,9 +88,10 @@ func (r *Runner) isOpenEnded() bool {
 // seeksPlanted reports whether the test passes if a world fails.
 func (s *testSearch) seeksPlanted() bool { return s.config.Planted && s.options.Seed == nil }
 
-func (s *testSearch) run() {
+// run reports whether the search is done. If not, it has to be repeated with the baseline that it has left.
+func (s *testSearch) run() (isDone bool) {
 	s.t.Helper()
-	began := time.Now()
+	began, costBefore := time.Now(), extraCost
 	warm := s.warmUp()
 	if !s.seeksPlanted() && !s.options.SweepOnly {
 		s.runSaved()
@@ -103,6 +106,10 @@ func (s *testSearch) run() {
 	s.pool.place(warm)
 	unreported := s.runOwn(warm)
 	s.host.closeSnapshots()
+	if s.hasLearned && !unreported && s.bugs == nil && s.last.Divergence == "" {
+		extraCost = costBefore
+		return false
+	}
 	if summary := s.host.branches.Summary(); summary != "" && !s.isOfSuite() {
 		s.console.verbosef("%s", summary)
 	}
@@ -121,7 +128,7 @@ func (s *testSearch) run() {
 	case s.seeksPlanted():
 		found := s.judgePlanted()
 		if found {
-			return
+			return true
 		}
 	}
 	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds))
@@ -143,6 +150,7 @@ func (s *testSearch) run() {
 	s.reportUnreached()
 	s.reportGaps()
 	s.object()
+	return true
 }
 
 // warmUp warms the process up with the first world, and returns that run or nil. A failure counts only once a second
@@ -167,7 +175,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	p := &s.progress
 	p.t, p.began = s.t, time.Now()
 	p.afterwards = "to go on with other worlds:\n" + report.FuzzCommand(s.t.Name())
-	if s.updatesBaseline() {
+	if s.UpdatesBaseline() {
 		p.print = s.console.print
 		p.afterwards = "the baseline has the findings so far, and may lack others. To complete it:\n" +
 			report.UpdateCommand(s.t.Name())
@@ -196,6 +204,14 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 				return false
 			}
 			continue
+		}
+		if s.UpdatesBaseline() {
+			p.stop()
+			isKnown := s.learn(w.Case)
+			p.start()
+			if isKnown {
+				continue
+			}
 		}
 		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
 			s.console.Confirmed(w.Outcome)

@@ -35,7 +35,7 @@ func (s *server) serve() {
 	}
 	s.host.fresh = false // this is the new process
 	hello := &worker.Hello{Test: s.test.Name, Call: s.test.Call, Planted: s.config.Planted, Expect: s.config.Expect}
-	hello.Known = len(s.baseline.Findings())
+	hello.Known = s.baseline.Len()
 	served.Answer(&worker.Answer{Hello: hello})
 	for q := range served.Requests {
 		if q.Leave {

@@ -76,6 +76,7 @@ func (s *testSearch) reportGaps() {
 	}
 	worlds := source.Count(sum.Worlds, "world")
 	s.ReportAbsent(sum.Accepted, worlds)
+	s.reportKnown()
 	if sum.Objections() != nil {
 		return
 	}

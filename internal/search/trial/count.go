@@ -26,7 +26,7 @@ func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
 		return ranAllChecks(o)
 	}
 	covers := func(earlier *pool.Outcome) bool {
-		return samebug.CoversSymptom(samebug.Of(earlier.Failure), samebug.Of(o.Failure))
+		return samebug.CoversSymptom(earlier.Failure, o.Failure)
 	}
 	if len(t.failing) < maxSymptoms && !slices.ContainsFunc(t.failing, covers) {
 		if t.worlds.Excuses(o) {
@@ -83,7 +83,7 @@ func (t *Trial) beyondTest(o *pool.Outcome) bool {
 		c.Given, c.Faults, c.Ops = true, nil, nil
 		t.idle = t.run(pool.Task{Case: c})
 	}
-	return samebug.CoversSymptom(samebug.Of(o.Failure), samebug.Of(t.idle.Failure))
+	return samebug.CoversSymptom(o.Failure, t.idle.Failure)
 }
 
 // Failing returns one failing run for each symptom. The run that is shown comes first, if it fails.
@@ -93,7 +93,7 @@ func (t *Trial) Failing() []*pool.Outcome {
 		return t.failing
 	}
 	others := slices.DeleteFunc(slices.Clone(t.failing), func(o *pool.Outcome) bool {
-		return samebug.CoversSymptom(samebug.Of(shown.Failure), samebug.Of(o.Failure))
+		return samebug.CoversSymptom(shown.Failure, o.Failure)
 	})
 	return append([]*pool.Outcome{shown}, others...)
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // is reports whether a failure, which may be nil, is that of the file.
-func (f *kept) is(o *results.Failure) bool { return samebug.Recurs(samebug.In(f.File), samebug.Of(o)) }
+func (f *kept) is(o *results.Failure) bool { return samebug.Recurs(results.FailureIn(f.File), o) }
 
 func (f *kept) failure() *results.Failure { return results.FailureIn(f.File) }
 

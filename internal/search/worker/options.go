@@ -42,6 +42,10 @@ type Options struct {
 	Hits string `json:"hits,omitempty"`
 	// Unaccept has the failures of accepted files fail the world.
 	Unaccept bool `json:"unaccept,omitempty"`
+	// Withheld are the lines of faults that are left out, whether they are drawn or given.
+	Withheld []string `json:"withheld,omitempty"`
+	// Waived are the keys of failures that the world goes past, as if its test accepted them by their names.
+	Waived []uint64 `json:"waived,omitempty"`
 	// Cover asks for Outcome.Handlers. It has no effect together with Record.
 	Cover bool `json:"cover,omitempty"`
 	// Exact has work take no time, as sim.Config.ExactTime does.

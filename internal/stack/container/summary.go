@@ -11,7 +11,6 @@ import (
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
-	"github.com/terrella-go/terrella/internal/world/node"
 )
 
 // ReadyWithin is how much virtual time a deployment gets to be ready.
@@ -49,7 +48,8 @@ func (r *Runtime) AwaitListeners(maxTime time.Duration, heal func()) {
 	for pause := 10 * time.Millisecond; c != nil; pause = min(2*pause, 5*time.Second) {
 		left := deadline - r.elapsed()
 		if left <= 0 {
-			r.World.Fail(node.Failure{Message: fmt.Sprintf("node %s has not come up: %s", c.Name, why), Node: c.Name})
+			message := fmt.Sprintf("node %s has not come up: %s", c.Name, why)
+			r.World.Fail(results.Failure{Message: message, Node: c.Name}, nil, nil)
 		}
 		kernel.Sleep(min(pause, left))
 		c, why = late()

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/place"
@@ -41,6 +42,7 @@ type acceptance struct {
 	kinds    []results.Accepted
 	wanted   *results.Failure // see program.Want
 	noFiles  bool             // see worker.Options.Unaccept
+	waived   []uint64         // see worker.Options.Waived
 	occurred bool             // a failure was accepted
 	places   []plan.Site      // of the accepted failures; see repeatsFailure
 	others   bool             // at the last one, other goroutines could have run on
@@ -52,21 +54,25 @@ type acceptance struct {
 }
 
 // Want implements [runner.Program].
-func (p *program) Want(f *results.Failure) { p.wanted, p.avoided = f, avoidance{} }
+func (p *program) Want(f *results.Failure) { p.wanted = f }
 
 // take reports whether a failure is accepted, and counts it if so.
 func (a *acceptance) take(f *failure) bool {
-	if f.byMachine || f.refusal || f.misuse {
+	if f.Machine || f.Refusal || f.Misuse {
 		return false
 	}
 	a.noteKnown(f)
-	taken := a.takeByName(f) || a.takeKnown(f)
+	taken := a.takeByName(f) || a.takeKnown(f) || a.waives(f)
 	a.occurred = a.occurred || taken
 	return taken
 }
 
+func (a *acceptance) waives(f *failure) bool {
+	return a.waived != nil && slices.Contains(a.waived, f.key())
+}
+
 func (a *acceptance) takeByName(f *failure) bool {
-	told := &results.Failure{Property: f.property, Message: f.message, Stuck: f.stuck, Wrong: string(f.problem.Wrong)}
+	told := &results.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck, Wrong: string(f.problem.Wrong)}
 	covers := func(k results.Accepted) bool { return !k.File && samebug.NameCovers(k.Name, told) }
 	lifted := func(k results.Accepted) bool { return k.Lifted && covers(k) }
 	if !slices.ContainsFunc(a.kinds, covers) || slices.ContainsFunc(a.kinds, lifted) {
@@ -108,7 +114,7 @@ func (w *World) dropAccepted(f *failure) {
 		if len(errs) < 2 {
 			return
 		}
-		before, after, found := strings.Cut(f.message, strings.Join(texts, "\n"))
+		before, after, found := strings.Cut(f.Message, strings.Join(texts, "\n"))
 		if !found {
 			return
 		}
@@ -116,13 +122,13 @@ func (w *World) dropAccepted(f *failure) {
 		var lines []string
 		for i, err := range errs {
 			one := *f
-			one.message, one.problem = before+texts[i], problemIn(err)
+			one.Message, one.problem = before+texts[i], problemIn(err)
 			if !w.accepts(&one) {
 				left, lines = append(left, err), append(lines, texts[i])
 			}
 		}
 		if left != nil {
-			f.args, f.message = left, before+strings.Join(lines, "\n")+after
+			f.args, f.Message = left, before+strings.Join(lines, "\n")+after
 		}
 	})
 }
@@ -210,6 +216,15 @@ func (s *acceptedSchedules) add(o *outcome) {
 		s.schedules++
 	}
 	if o.halted && a.others {
+		s.cut++
+	}
+}
+
+// addKnown counts a schedule that has failed, and whose failures the search has found to be known.
+func (s *acceptedSchedules) addKnown(o *outcome, known *pool.Outcome) {
+	s.kinds.Add(&known.Outcome)
+	s.schedules++
+	if !o.returned && o.result.Outcome != kernel.Deadlock {
 		s.cut++
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 	"github.com/terrella-go/terrella/internal/world/place"
@@ -77,9 +78,9 @@ func helperCalls(t *testing.T) (calls []uintptr) {
 // the first caller that package testing does not know as a helper. The message was made of the arguments.
 func (w *World) failCheck(message string, unmarked *runtime.Frame, args ...any) {
 	w.notePrinted(args...)
-	f := &failure{message: unlabelled(message), args: args, misuse: isMisuse(args)}
+	f := &failure{Failure: results.Failure{Message: unlabelled(message), Misuse: isMisuse(args)}, args: args}
 	kernel.Unmarked(0, func() {
-		f.site, f.asserted = place.OfCheck(unmarked, w.helperNames())
+		f.Site, f.asserted = place.OfCheck(unmarked, w.helperNames())
 		if f.asserted != (place.Assertion{}) && (message == failNowCalled || message == markedAsFailed) {
 			f.logged = w.justLogged()
 		}
@@ -111,7 +112,7 @@ func (f *failure) describeAssertion() {
 		return
 	}
 	if f.logged != "" {
-		f.message += "\n" + f.logged
+		f.Message += "\n" + f.logged
 	}
-	f.site.Assertion = f.asserted.Text(f.site.Line)
+	f.Site.Assertion = f.asserted.Text(f.Site.Line)
 }

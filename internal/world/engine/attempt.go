@@ -25,7 +25,6 @@ const (
 	needsC               // a linked program has called C, so it has to run as a real one
 	staleScript          // the script of the case is for another program
 	auditsAgain          // see program.audit
-	avoidsAccepted       // see program.avoid
 )
 
 // attempt runs the world of a case once. The outcome is complete only if there is no reason to retry.
@@ -49,14 +48,10 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 
 	reason := p.conclude(o, h, config.Steered)
 	w.over.Store(true)
-	if reason != noRetry {
-		return o, reason
+	if reason == noRetry {
+		o.maskSecrets()
 	}
-	o.maskSecrets()
-	if p.avoid(o) {
-		return o, avoidsAccepted
-	}
-	return o, noRetry
+	return o, reason
 }
 
 // newWorld returns the world of a case, and prepares the process for it.
@@ -81,8 +76,9 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	w.unwanted = h.Stop
 	w.accepted.wanted = p.wanted
 	w.accepted.noFiles = h.Unaccept
-	w.accepted.baseline, w.accepted.updating = p.baseline, p.updatesBaseline
+	w.accepted.waived = h.Waived
 	w.accepted.files = make(map[string][]plan.Anomaly)
+	w.accepted.useBaseline(p.baseline(), p.updatesBaseline)
 	w.containers.WithC = h.withC
 	if h.withC == nil {
 		w.containers.WithC = p.lastC.of(c)
@@ -90,7 +86,7 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	h.halt.enter(w)
 	w.injector.Within = h.EnforceLimits
 	w.injector.Idle = h.Window
-	w.injector.Withheld = p.avoided.of(c, h.Options)
+	w.injector.Withheld = h.Withheld
 	if h.LongHold != nil {
 		w.injector.HoldLong(*h.LongHold)
 	}

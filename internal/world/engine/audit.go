@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/stack/container"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -113,7 +114,7 @@ func (p *program) audit(o *outcome) (again bool) {
 		f := failureOf(b)
 		accepted := w.accepted.take(f)
 		if !accepted {
-			f.step, f.at = o.result.Steps, o.result.Elapsed
+			f.Step, f.At = o.result.Steps, o.result.Elapsed
 			o.failure, o.halted, w.skipped = f, false, false
 		}
 	}
@@ -141,8 +142,9 @@ func (w *World) wouldAccept(f *failure) bool {
 
 func failureOf(b *control.Breach) *failure {
 	return &failure{
-		property: b.Property, message: b.Message, site: b.Site.(plan.Site), misuse: b.Misuse, ofInvariant: true,
-		problem: trace.Problem{Wrong: trace.Broken, Transaction: b.Transaction},
+		Failure:     results.Failure{Property: b.Property, Message: b.Message, Site: b.Site.(plan.Site), Misuse: b.Misuse},
+		ofInvariant: true,
+		problem:     trace.Problem{Wrong: trace.Broken, Transaction: b.Transaction},
 	}
 }
 
@@ -164,7 +166,7 @@ func (w *World) endAtBreach(node string, data []byte, off int64) {
 		f := failureOf(b)
 		kernel.Unmarked(0, func() { d.came = !w.wouldAccept(f) })
 		if d.came {
-			f.where, f.problem.Server = node, node
+			f.Node, f.problem.Server = node, node
 			w.nodes.Go("breach", func() {
 				w.failWith(f)
 				kernel.Stop()

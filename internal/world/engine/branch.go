@@ -22,9 +22,9 @@ import (
 
 // programState has what a program learns from one world for the next, apart from references and caches.
 type programState struct {
-	wanted                                     *results.Failure
-	helpers, warnings, moved, failedReferences int
-	failed                                     bool
+	wanted                                          *results.Failure
+	helpers, warnings, knownFiles, failedReferences int
+	failed                                          bool
 }
 
 // State implements [branches.Program].
@@ -34,8 +34,8 @@ func (p *program) State() any {
 		failedReferences += len(r.failed)
 	}
 	return programState{
-		wanted: p.wanted, helpers: len(p.sharing.helpers), warnings: len(p.warned), moved: len(p.moved),
-		failedReferences: failedReferences, failed: p.t.Failed(),
+		wanted: p.wanted, helpers: len(p.sharing.helpers), warnings: len(p.warned),
+		knownFiles: len(p.baseline().Files()), failedReferences: failedReferences, failed: p.t.Failed(),
 	}
 }
 
@@ -72,7 +72,6 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 	p.tellSlow = nil
 	p.warn = func(string) {} // the state changes, so the test's own process will run this world, and warn
 	// What these know of one case must not get into a snapshot for others.
-	p.avoided = avoidance{}
 	p.audited = auditedWorld{}
 	p.lastC = choiceOfC{}
 

@@ -122,7 +122,10 @@ func (c worldControl) Go(name string, f func()) { c.w.nodes.Go(name, f) }
 func (c worldControl) Refuse(reason string) { c.w.refuse(reason) }
 
 func (c worldControl) FailProperty(property, message string, problem trace.Problem) bool {
-	c.w.failWith(&failure{property: property, message: unlabelled(message), problem: problem, site: place.Caller()})
+	c.w.failWith(&failure{
+		Failure: results.Failure{Property: property, Message: unlabelled(message), Site: place.Caller()},
+		problem: problem,
+	})
 	return c.w.failsTest()
 }
 
@@ -206,7 +209,7 @@ func (c nodeControl) Succeeded() bool { return c.Container != nil && c.Container
 
 func (c nodeControl) Fail(message string) {
 	c.w.recorder.NotReady(c.n)
-	c.w.failWith(&failure{message: message, site: place.Caller(), where: c.n.Name})
+	c.w.failWith(&failure{Failure: results.Failure{Message: message, Site: place.Caller(), Node: c.n.Name}})
 	c.w.endAtFailure()
 }
 

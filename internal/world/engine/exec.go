@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/api"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
@@ -59,9 +60,11 @@ func (w *World) supervisor(n *node.Node) machine.Supervisor {
 		Preempt:  w.config.Preempt,
 		Fail: func(property, message, place string) {
 			w.failWith(&failure{
-				property: property, message: fmt.Sprintf("node %s: %s", n.Name, message),
-				stack: []byte(place), ended: plan.ByLimit, byMachine: true,
-				refusal: strings.Contains(message, refusalMark), // the machine has written all of it
+				Failure: results.Failure{
+					Property: property, Message: fmt.Sprintf("node %s: %s", n.Name, message), Ended: plan.ByLimit,
+					Machine: true, Refusal: strings.Contains(message, refusalMark),
+				},
+				stack: []byte(place),
 			})
 			kernel.Stop()
 		},

@@ -43,19 +43,25 @@ func (engine) Exhaustive(t *testing.T, fn api.Func) {
 			o := p.run(plan.Case{Seed: seed}, how{steered: s})
 			if o.failure != nil && s.Complete() {
 				failed = o
-			}
-			if s.Complete() {
+			} else if s.Complete() {
 				accepted.add(o)
 			}
 		})
-		if !more || failed != nil {
-			accepted.tell(t, r, e.Schedules, failed == nil)
+		if failed != nil {
+			c := plan.Case{Seed: seed, Script: slices.Clone(e.Script())}
+			known := r.Known(c)
+			if known == nil {
+				accepted.tell(t, r, e.Schedules, false)
+				t.Logf("sim: %s: schedule %d fails", t.Name(), e.Schedules)
+				r.Case(c)
+				t.FailNow() // also if the failure does not repeat
+			}
+			accepted.addKnown(failed, known)
+		}
+		if !more {
+			accepted.tell(t, r, e.Schedules, true)
 		}
 		switch {
-		case failed != nil:
-			t.Logf("sim: %s: schedule %d fails", t.Name(), e.Schedules)
-			r.Case(plan.Case{Seed: seed, Script: slices.Clone(e.Script())})
-			return
 		case e.TooLong:
 			t.Fatalf("sim: %s: a schedule is too long for Exhaustive: it has more than %d steps, so the search is incomplete. "+
 				"A goroutine may be waiting in a loop that counts its tries, or that nothing ends. Use sim.Test, or make the program smaller",

@@ -19,7 +19,7 @@ const startLasts = 2 * time.Minute
 func (o *outcome) missedAtStart() string {
 	w := o.world
 	for _, fault := range w.injector.Begun() {
-		if fault.Began <= o.failure.at {
+		if fault.Began <= o.failure.At {
 			return ""
 		}
 	}
@@ -54,5 +54,5 @@ func (o *outcome) failedToStart(n *node.Node) bool {
 		return true
 	}
 	f := o.failure
-	return f.where == n.Name && (f.ended == plan.ByPanic || f.returned) && f.at-began < startLasts
+	return f.Node == n.Name && (f.Ended == plan.ByPanic || f.returned) && f.At-began < startLasts
 }

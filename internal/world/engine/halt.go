@@ -61,7 +61,7 @@ func (p *program) findMoment(c plan.Case, step uint64, at time.Duration) (*halt,
 	case o.failure == nil:
 		return nil, errors.New("the world does not fail, so choose a moment with --at or --step")
 	case o.world.failure != nil:
-		h.atFailure, h.at = true, o.failure.at
+		h.atFailure, h.at = true, o.failure.At
 	default: // it has ended by a deadlock or a limit
 		h.at = end
 	}
@@ -132,7 +132,7 @@ func (h *halt) failing(w *World, f *failure) {
 	}
 	switch halted, s := h.state(); {
 	case s != nil:
-		s.end(0, errors.New("the world failed while the command ran: "+f.message))
+		s.end(0, errors.New("the world failed while the command ran: "+f.Message))
 	case halted:
 	case h.atFailure:
 		h.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/place"
 	"github.com/terrella-go/terrella/internal/world/trace"
@@ -90,7 +91,10 @@ func (w *World) checkInvariants(all []invariant) {
 		inv, began := &all[0], kernel.WorldTime()
 		kernel.Label(&inv.what)
 		if err := inv.check(); err != nil {
-			w.failWith(&failure{property: inv.name, message: unlabelled(err.Error()), args: []any{err}, site: inv.at})
+			w.failWith(&failure{
+				Failure: results.Failure{Property: inv.name, Message: unlabelled(err.Error()), Site: inv.at},
+				args:    []any{err},
+			})
 			w.endAtFailure()
 		}
 		if kernel.WorldTime().Sub(began) >= time.Second {
@@ -110,8 +114,10 @@ func (w *World) setDue(due []invariant) {
 // failUnchecked ends the world because an invariant has given no result.
 func (w *World) failUnchecked(inv *invariant, why string) {
 	w.failWith(&failure{
-		property: inv.name, message: "it was not checked, because " + why, site: inv.at,
-		misuse: true, ofInvariant: true,
+		Failure: results.Failure{
+			Property: inv.name, Message: "it was not checked, because " + why, Site: inv.at, Misuse: true,
+		},
+		ofInvariant: true,
 	})
 	kernel.Stop()
 }
@@ -158,7 +164,7 @@ func (w *World) isAfterTheEnd(f *failure) bool {
 	m, _ := kernel.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.idle.aftermath && m.Goroutine != w.idle.checker && !f.ofInvariant && !f.byMachine
+	return w.idle.aftermath && m.Goroutine != w.idle.checker && !f.ofInvariant && !f.Machine
 }
 
 // awaitLastCheck waits for the invariants of a world that an accepted failure has ended.

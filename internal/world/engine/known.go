@@ -16,7 +16,7 @@ import (
 
 // noteKnown notes the anomalies of a failure that the baseline covers, whatever else may accept it too.
 func (a *acceptance) noteKnown(f *failure) {
-	for _, anomaly := range f.anomalies {
+	for _, anomaly := range f.Anomalies {
 		if one := []plan.Anomaly{anomaly}; a.baseline.Covers(one) && !a.wants(f) {
 			a.known = append(a.known, anomaly)
 		}
@@ -25,22 +25,22 @@ func (a *acceptance) noteKnown(f *failure) {
 
 // takeKnown reports whether the test knows all anomalies of a failure. If not, the failure keeps only the new ones.
 func (a *acceptance) takeKnown(f *failure) bool {
-	if f.anomalies == nil || a.wants(f) {
+	if f.Anomalies == nil || a.wants(f) {
 		return false
 	}
-	all, known := f.anomalies, a.baseline.Findings()
+	all, known := f.Anomalies, a.baseline.Findings()
 	for i, k := range a.kinds {
 		if k.Finding && !k.Lifted {
 			known = append(known, a.files[k.Name]...)
 			a.kinds[i].Occurred = k.Occurred || samebug.ShowsAny(all, a.files[k.Name])
 		}
 	}
-	f.anomalies = samebug.Subtract(all, known)
-	if f.anomalies != nil && a.updating {
+	f.Anomalies = samebug.Subtract(all, known)
+	if f.Anomalies != nil && a.updating {
 		a.known = append(a.known, all...)
 		return true
 	}
-	return f.anomalies == nil
+	return f.Anomalies == nil
 }
 
 // addAnomalies adds the anomalies of a further finding to the world's failure, unless the test accepts that finding.
@@ -48,7 +48,7 @@ func (w *World) addAnomalies(first, further *failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.accepted.take(further) {
-		first.anomalies = append(first.anomalies, further.anomalies...)
+		first.Anomalies = append(first.Anomalies, further.Anomalies...)
 	}
 }
 
@@ -59,14 +59,14 @@ func (a *acceptance) wants(f *failure) bool {
 	case a.wanted == nil:
 		return false
 	case len(a.wanted.Anomalies) == 0:
-		return results.Broader(a.wanted.Property) == results.Broader(f.property)
+		return results.Broader(a.wanted.Property) == results.Broader(f.Property)
 	}
-	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
+	return samebug.ShowsAny(f.Anomalies, a.wanted.Anomalies)
 }
 
 // mayBeFinding reports whether a failure has come after a scenario began, and still lacks its anomaly.
 func (s *serialWorld) mayBeFinding(f *failure) bool {
-	return f.anomalies == nil && s.usedSteps && s.script == nil && !f.refusal && !f.misuse && !f.byMachine
+	return f.Anomalies == nil && s.usedSteps && s.script == nil && !f.Refusal && !f.Misuse && !f.Machine
 }
 
 // describeDeadlock gives the failure of a world its anomaly if goroutines wait for each other's locks.
@@ -75,11 +75,11 @@ func (o *outcome) describeDeadlock() {
 	if o.result.Outcome != kernel.LockCycle || !w.serial.mayBeFinding(f) {
 		return
 	}
-	a := w.serial.spec.Anomaly(f.property, w.serial.scenario, w.interruptions() > 0)
+	a := w.serial.spec.Anomaly(f.Property, w.serial.scenario, w.interruptions() > 0)
 	for _, line := range o.deadlocked() {
 		a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 	}
-	f.anomalies = w.withPowerFailure(a)
+	f.Anomalies = w.withPowerFailure(a)
 }
 
 // describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
@@ -90,24 +90,24 @@ func (w *World) describeAnomaly(f *failure) {
 		return
 	}
 	kernel.Unmarked(0, func() {
-		onNode := f.where != "" || w.nodes.Current() != nil
-		a := s.spec.Anomaly(f.property, s.scenario, w.interruptions() > 0)
+		onNode := f.Node != "" || w.nodes.Current() != nil
+		a := s.spec.Anomaly(f.Property, s.scenario, w.interruptions() > 0)
 		switch {
-		case f.property == results.NoRecovery:
-			f.anomalies = w.withPowerFailure(a)
+		case f.Property == results.NoRecovery:
+			f.Anomalies = w.withPowerFailure(a)
 			return
-		case onNode && f.ended == plan.ByPanic:
+		case onNode && f.Ended == plan.ByPanic:
 			a.Kind = cmp.Or(a.Kind, results.Panicked)
 		case f.returned && f.problem.Wrong == "":
 			a.Kind = results.Exited
 		default:
 			return
 		}
-		headline, _, _ := strings.Cut(w.secrets().Mask(f.message), "\n")
+		headline, _, _ := strings.Cut(w.secrets().Mask(f.Message), "\n")
 		for _, line := range samebug.Signature(headline) {
 			a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 		}
-		f.anomalies = w.withPowerFailure(a)
+		f.Anomalies = w.withPowerFailure(a)
 	})
 }
 
@@ -141,7 +141,8 @@ func (w *World) checkWorking() {
 			message := s.Name + " worked when the baseline was written, but now it " + s.Problem +
 				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
 			w.failWith(&failure{
-				property: results.FailingRequest, message: message, differs: s.Name, site: place.Caller(),
+				Failure: results.Failure{Property: results.FailingRequest, Message: message, Site: place.Caller()},
+				differs: s.Name,
 			})
 			kernel.Stop()
 		}

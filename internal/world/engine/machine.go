@@ -2,6 +2,7 @@ package engine
 
 import (
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/stack/container"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/hooks"
@@ -28,17 +29,14 @@ func (w nodeWorld) WhenIdle(f func())                  { w.whenIdle(f) }
 
 func (nodeWorld) StatesProblem(err error) bool { return problemIn(err).Wrong != "" }
 
-func (w nodeWorld) Fail(f node.Failure) {
-	if f.Returned != nil {
+func (w nodeWorld) Fail(f results.Failure, returned error, stack []byte) {
+	if returned != nil {
 		f.Message = unlabelled(f.Message)
 	}
 	if f.Node != "" {
 		w.recorder.NotReady(w.nodes.Named(f.Node))
 	}
-	w.failWith(&failure{
-		property: f.Property, message: f.Message, args: []any{f.Returned},
-		where: f.Node, stack: f.Stack, site: f.Site, ended: f.Ended, returned: f.Returned != nil,
-	})
+	w.failWith(&failure{Failure: f, args: []any{returned}, stack: stack, returned: returned != nil})
 	w.endAtFailure()
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -143,12 +142,11 @@ func (o *outcome) told() *results.Failure {
 	if f == nil {
 		return nil
 	}
-	return &results.Failure{
-		Property: f.property, Message: f.message, Site: f.site, Node: f.where,
-		Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
-		Step: f.step, At: f.at, Machine: o.upToMachine(), Signature: strings.Join(o.signature(), "\n"),
-		Anomalies: f.anomalies,
-	}
+	told := f.Failure
+	told.Wrong = string(f.problem.Wrong)
+	told.Machine = o.upToMachine()
+	told.Signature = o.signature()
+	return &told
 }
 
 // uncontrolled returns the first thing of a world that it could not simulate, "" if there was none.
@@ -168,7 +166,7 @@ func (o *outcome) upToMachine() bool {
 	case kernel.RealLimit, kernel.MemoryLimit, kernel.Stuck, kernel.Unserved:
 		return true
 	}
-	return o.failure != nil && o.failure.byMachine
+	return o.failure != nil && o.failure.Machine
 }
 
 // detail returns what a report says of a world.
@@ -185,7 +183,7 @@ func (o *outcome) detail() *results.Detail {
 	}
 	if c.Chosen {
 		c.Ops = w.work.filled(c.Ops)
-	} else if ops := w.work.done(w, f.at); len(ops) > 0 {
+	} else if ops := w.work.done(w, f.At); len(ops) > 0 {
 		c.Chosen, c.Ops = true, ops
 		c.SortOps()
 	}
@@ -203,9 +201,9 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 		run.Secrets = o.world.allSecrets()
 	}
 	if f := o.failure; f != nil {
-		run.Failure, run.Problem = f.message, f.stated(run.Secrets)
-		if f.property != "" {
-			run.Failure = f.property + ": " + f.message
+		run.Failure, run.Problem = f.Message, f.stated(run.Secrets)
+		if f.Property != "" {
+			run.Failure = f.Property + ": " + f.Message
 		}
 		if len(o.world.injector.Begun()) > 0 {
 			run.Story = o.secrets.Mask(story(o))
@@ -216,7 +214,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	}
 	w, panicked := o.world, time.Duration(-1)
 	if f := o.failure; f != nil && f.stack != nil {
-		panicked = f.at
+		panicked = f.At
 	}
 	if w.recorder != nil {
 		for _, c := range w.containers.All() {

@@ -29,12 +29,10 @@ type program struct {
 	audited    auditedWorld
 	references *references // for the start of the latest world
 	byStart    map[time.Time]*references
-	avoided    avoidance // of the latest world that had the failure of an accepted file
 
-	baseline        *baseline.File // may be nil
+	baseline        func() *baseline.File // it may return nil
 	updatesBaseline bool
 
-	moved   map[string]*plan.Cause // by the names of accepted files; see causeToday
 	sharing sharing
 	lastC   choiceOfC         // of the latest world that has needed C
 	warn    func(text string) // see runner.Runner.Warn
@@ -49,7 +47,7 @@ func newProgram(t *testing.T, c testConfig, fn api.Func) (*program, *runner.Runn
 	p := &program{t: t, config: c, fn: fn.Call, sharing: newSharing()}
 	r := runner.New(t, p, c.worlds(fn), flags)
 	p.warn, p.tellSlow = r.Warn, r.TellSlow
-	p.baseline, p.updatesBaseline = r.Baseline()
+	p.baseline, p.updatesBaseline = r.Baseline, r.UpdatesBaseline()
 	p.references = newReferences(c.startOf(plan.Case{}), r.References(), c.suite)
 	p.byStart = map[time.Time]*references{p.references.start: p.references}
 	return p, r
@@ -63,8 +61,10 @@ func NewProgram(t *testing.T, given api.Config, fn api.Func, warn func(text stri
 		return nil, err
 	}
 	r := newReferences(c.startOf(plan.Case{}), nil, nil)
-	byStart := map[time.Time]*references{r.start: r}
-	return &program{t: t, config: c, fn: fn.Call, warn: warn, references: r, byStart: byStart}, nil
+	return &program{
+		t: t, config: c, fn: fn.Call, warn: warn, baseline: func() *baseline.File { return nil },
+		references: r, byStart: map[time.Time]*references{r.start: r},
+	}, nil
 }
 
 // How says how a world is run, for the runner or for a look at one step.
@@ -117,7 +117,7 @@ func (p *program) prepareRetry(o *outcome, reason retry, c *plan.Case, h *how) {
 		p.lastC = choiceOfC{o.input, h.withC}
 	case staleScript:
 		c.Script = nil
-	case auditsAgain, avoidsAccepted: // p.audited and p.avoided have what the next attempt needs
+	case auditsAgain: // p.audited has what the next attempt needs
 	}
 }
 

@@ -98,7 +98,7 @@ func TestHistoryOfAnotherWorld(t *testing.T) {
 		checker.Linearizable(w, checker.Register(0), &h)
 	})
 	f := p.run(plan.Case{Seed: 5}, how{}).failure
-	if f == nil || !strings.HasPrefix(f.message, "a checker.History is used that began outside of this world") {
+	if f == nil || !strings.HasPrefix(f.Message, "a checker.History is used that began outside of this world") {
 		t.Errorf("%+v", f)
 	}
 }

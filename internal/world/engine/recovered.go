@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/node"
 	"github.com/terrella-go/terrella/internal/world/place"
@@ -141,8 +142,11 @@ func (w *World) failRecovery(n *node.Node, values []any, stack kernel.Stack) {
 		message = fmt.Sprintf("node %s: %s", n.Name, message)
 	}
 	w.failWith(&failure{
-		property: recoveredPanic, message: message, refusal: w.passesOnRefusal(message, values),
-		stack: []byte(w.nodes.FormatStack(stack)), site: place.OfPanic(stack), ended: plan.ByPanic,
+		Failure: results.Failure{
+			Property: recoveredPanic, Message: message, Refusal: w.passesOnRefusal(message, values),
+			Site: place.OfPanic(stack), Ended: plan.ByPanic,
+		},
+		stack: []byte(w.nodes.FormatStack(stack)),
 	})
 	if w.failsTest() {
 		kernel.Stop()

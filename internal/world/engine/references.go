@@ -195,7 +195,7 @@ func (p *program) resultOf(script serial.Script, c plan.Case) *serial.Reference 
 	if result := new(serial.Reference); json.Unmarshal(shared.Run(t), result) == nil {
 		return result
 	}
-	defer func(avoided avoidance, audited auditedWorld) { p.avoided, p.audited = avoided, audited }(p.avoided, p.audited)
+	defer func(audited auditedWorld) { p.audited = audited }(p.audited)
 	p.audited = auditedWorld{} // all scripts of a variation have one case
 	began := time.Now()
 	o := p.run(t.Case, how{script: &script})
@@ -323,10 +323,12 @@ func (r *references) prepareKnown(named *plan.Scenario) (scenario *serial.Scenar
 
 // explainStandIn completes the failure of a reference that has run in the place of another world. It may be nil.
 func (s *serialWorld) explainStandIn(f *failure) *failure {
-	own := *cmp.Or(f, &failure{message: "the world has ended before its requests were done", misuse: true})
-	own.message += "\nThis has happened in a run without faults, which workload.Serial needs for comparison."
+	own := *cmp.Or(f, &failure{
+		Failure: results.Failure{Message: "the world has ended before its requests were done", Misuse: true},
+	})
+	own.Message += "\nThis has happened in a run without faults, which workload.Serial needs for comparison."
 	if s.hasSkipped {
-		own.message += "\nThat run had paused all nodes to skip ahead in time. If only the pause is to blame, add to " +
+		own.Message += "\nThat run had paused all nodes to skip ahead in time. If only the pause is to blame, add to " +
 			`workload.Serial: Storm: sim.Storm{Without: []string{"pause"}}`
 	}
 	return &own

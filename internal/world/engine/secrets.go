@@ -65,8 +65,9 @@ func (o *outcome) maskSecrets() {
 	}
 	o.secrets = o.world.allSecrets()
 	if f := o.failure; f != nil {
+		f.Key = f.key() // the world has not seen the masks
 		o.secrets = o.secrets.With(f.secretCells(o.secrets))
-		f.message, f.site.Assertion = o.secrets.Mask(f.message), o.secrets.Mask(f.site.Assertion)
+		f.Message, f.Site.Assertion = o.secrets.Mask(f.Message), o.secrets.Mask(f.Site.Assertion)
 	}
 }
 

@@ -236,7 +236,10 @@ func (c serialControl) failureOf(found serial.Finding, waited string) *failure {
 		found.FocusOn(samebug.Subtract(found.Anomalies, c.w.accepted.baseline.Findings()))
 	})
 	return &failure{
-		property: found.Kind, message: found.Message(waited), site: place.Caller(), anomalies: found.Anomalies,
+		Failure: results.Failure{
+			Property: found.Kind, Message: found.Message(waited), Site: place.Caller(),
+			Anomalies: found.Anomalies,
+		},
 		problem: trace.Problem{Wrong: trace.Differs, Rows: found.Rows, Lead: found.Lead},
 		differs: strings.Join(found.Signature, "\n"),
 	}

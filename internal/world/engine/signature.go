@@ -2,6 +2,8 @@ package engine
 
 import (
 	"cmp"
+	"fmt"
+	"hash/fnv"
 	"slices"
 	"strings"
 
@@ -36,39 +38,46 @@ func (w *World) noteGist(f *failure) {
 		w.mu.Lock()
 		e := w.explained
 		w.mu.Unlock()
-		f.gist = f.message
+		f.gist = f.Message
 		if e.text != "" && strings.Contains(f.gist, e.text) {
 			f.gist = "the history is illegal\n" + strings.ReplaceAll(f.gist, e.text, e.class)
 		}
 		for _, p := range problemsIn(f.args) {
 			f.gist = strings.ReplaceAll(f.gist, p.Error(), "# is "+string(p.Wrong))
 		}
-		if f.property == "" { // one function may have several checks with the same words
-			f.file = place.FileOf(f.site)
+		if f.Property == "" { // one function may have several checks with the same words
+			f.file = place.FileOf(f.Site)
 		}
 	})
+}
+
+// key returns the failure's results.Failure.Key. Unlike the signature, it is known while the world runs.
+func (f *failure) key() uint64 {
+	sum := fnv.New64a()
+	fmt.Fprintln(sum, f.Property, f.Site.File, f.Site.Line, f.differs, samebug.Signature(cmp.Or(f.gist, f.Message)))
+	return sum.Sum64()
 }
 
 // signature returns that of the world's failure. The world has ended.
 func (o *outcome) signature() []string {
 	f := o.failure
-	text := cmp.Or(f.gist, f.message)
+	text := cmp.Or(f.gist, f.Message)
 	headline, _, _ := strings.Cut(text, "\n")
 	switch {
 	case f.problem.Wrong == trace.Deadlock:
 		return append(samebug.Signature(headline), o.deadlocked()...)
-	case f.ended == plan.ByLimit: // the stacks after the headline are those of any moment
+	case f.Ended == plan.ByLimit: // the stacks after the headline are those of any moment
 		text = headline
 	case f.differs != "":
 		text = f.differs
 	case f.problem.Wrong != "" && f.args == nil: // a check of ours has stated it as data
 		text = string(f.problem.Wrong)
-	case f.where != "" && f.site.Func != "": // the replicas of a program share its bugs
-		text = strings.Replace(text, "node "+f.where, "node #", 1)
+	case f.Node != "" && f.Site.Func != "": // the replicas of a program share its bugs
+		text = strings.Replace(text, "node "+f.Node, "node #", 1)
 	}
 	lines := samebug.Signature(o.secrets.Mask(text))
 	if f.file != "" {
-		if code := place.Code(f.file, f.site.Line); code != "" {
+		if code := place.Code(f.file, f.Site.Line); code != "" {
 			lines = append(lines, "at "+o.secrets.Mask(code))
 		}
 	}

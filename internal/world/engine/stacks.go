@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/report/explain/hang"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/trace"
@@ -51,10 +52,13 @@ func waits(all []trace.Goroutine) string {
 // failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung
 // for at least half of that time, the failure is one of stuck work.
 func (w *World) failToCome(name, message string, err error, within time.Duration, at plan.Site) {
-	f := &failure{property: name, message: unlabelled(message), args: []any{err}, site: at}
+	f := &failure{
+		Failure: results.Failure{Property: name, Message: unlabelled(message), Site: at},
+		args:    []any{err},
+	}
 	kernel.Unmarked(0, func() {
 		all := w.nodes.Goroutines(kernel.Stacks())
-		f.stack, f.stuck = []byte(waits(all)), w.hangs(all, within)
+		f.stack, f.Stuck = []byte(waits(all)), w.hangs(all, within)
 	})
 	w.failWith(f)
 	w.endAtFailure()

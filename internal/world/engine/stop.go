@@ -26,7 +26,7 @@ func (p *program) Show(c plan.Case, step uint64) (string, error) {
 	if step > full.result.Steps {
 		end := "passes"
 		if full.failure != nil {
-			end = "fails at step " + fmt.Sprint(full.failure.step)
+			end = "fails at step " + fmt.Sprint(full.failure.Step)
 		}
 		return "", fmt.Errorf("step %d is not reached: the world %s, and its last step is %d", step, end, full.result.Steps)
 	}

@@ -104,7 +104,7 @@ func TestStateOfAStoppedWorld(t *testing.T) {
 		}
 	}
 	// In the step of the failure, and of nothing before, it is about to happen.
-	text := p.state(p.run(c, how{maxSteps: full.failure.step}), &rec, full.failure.step)
+	text := p.state(p.run(c, how{maxSteps: full.failure.Step}), &rec, full.failure.Step)
 	if !strings.Contains(text, "runs in this step:\n    goroutine 1 ") || strings.Contains(text, "enough") {
 		t.Errorf("before the step of the failure:\n%s", text)
 	}

@@ -18,7 +18,7 @@ const maxClauses = 24
 
 // story tells in a paragraph how a world came to fail: faults, operations, and the property.
 func story(o *outcome) string {
-	text := fmt.Sprintf("At %s %s", shortTime(o.failure.at), verdict(o.failure))
+	text := fmt.Sprintf("At %s %s", shortTime(o.failure.At), verdict(o.failure))
 	if d := deeds(o); d != "" {
 		return d + " " + text
 	}
@@ -30,16 +30,16 @@ func deeds(o *outcome) string {
 	w := o.world
 	var clauses []clause
 	for _, f := range w.injector.Begun() {
-		if f.Began > o.failure.at {
+		if f.Began > o.failure.At {
 			continue
 		}
 		clauses = append(clauses, clause{f.Began, f.Begins()})
-		if ends := f.Ends(); f.Ended > f.Began && f.Ended <= o.failure.at && ends != "" {
+		if ends := f.Ends(); f.Ended > f.Began && f.Ended <= o.failure.At && ends != "" {
 			clauses = append(clauses, clause{f.Ended, ends})
 		}
 	}
 	if o.input.Chosen {
-		for _, op := range w.work.done(w, o.failure.at) {
+		for _, op := range w.work.done(w, o.failure.At) {
 			if text := op.Text(); text != "" {
 				clauses = append(clauses, clause{time.Duration(op.At), op.Node + " starts " + text})
 			}
@@ -71,16 +71,16 @@ func deeds(o *outcome) string {
 }
 
 func verdict(f *failure) string {
-	message, _, _ := strings.Cut(f.message, "\n")
+	message, _, _ := strings.Cut(f.Message, "\n")
 	message = strings.TrimSuffix(message, ":")
 	where := ""
-	if f.where != "" {
-		where = " on " + f.where
+	if f.Node != "" {
+		where = " on " + f.Node
 	}
-	if f.property == "" {
+	if f.Property == "" {
 		return fmt.Sprintf("the test fails%s: %s.", where, message)
 	}
-	return fmt.Sprintf("the property %q is violated%s: %s.", f.property, where, message)
+	return fmt.Sprintf("the property %q is violated%s: %s.", f.Property, where, message)
 }
 
 func shortTime(d time.Duration) string { return d.Round(time.Microsecond).String() }

@@ -205,7 +205,7 @@ func (w *World) overtaxesTest(f *failure) bool {
 	case f == nil, s.script != nil, !s.named.HasTest():
 		return false
 	case len(s.named.Requests()) == 1: // a write has failed, which a handler has to notice, and to survive
-		return f.anomalies == nil && f.property != recoveredPanic
+		return f.Anomalies == nil && f.Property != recoveredPanic
 	}
 	return s.scenario != nil && w.interruptions() > 0
 }
@@ -252,7 +252,7 @@ func (o *outcome) referenceOfSuite() *serial.Reference {
 	case script.IsSurvey() && w.suite.complaint != "":
 		failure = w.suite.complaint
 	case o.failure != nil:
-		failure = o.failure.message
+		failure = o.failure.Message
 	case w.skipped:
 		failure = "it is skipped: " + o.skipReason()
 	}

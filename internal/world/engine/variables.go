@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
@@ -40,11 +41,11 @@ func (p *program) judgeVariables(o *outcome) {
 			w.lines = append(w.lines, fmt.Sprintf("%12v -: terrella: %s", o.result.Elapsed, text))
 			return
 		}
-		o.failure = &failure{
-			property: unsharedProperty, message: refusalMark + text, refusal: true,
-			step: o.result.Steps, at: o.result.Elapsed,
-			site: plan.Site{Func: at.Func, File: source.ShortFile(at.File), Line: at.Line},
-		}
+		o.failure = &failure{Failure: results.Failure{
+			Property: unsharedProperty, Message: refusalMark + text, Refusal: true, Step: o.result.Steps,
+			At:   o.result.Elapsed,
+			Site: plan.Site{Func: at.Func, File: source.ShortFile(at.File), Line: at.Line},
+		}}
 	}
 	for _, u := range o.result.Unshared {
 		node, _ := w.nodes.Owner(u.Group)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/node"
@@ -16,15 +17,15 @@ import (
 
 // judge returns the failure of a world that ended without reporting one itself.
 func (p *program) judge(o *outcome) *failure {
-	f := &failure{step: o.result.Steps, at: o.result.Elapsed}
+	f := &failure{Failure: results.Failure{Step: o.result.Steps, At: o.result.Elapsed}}
 	if end := &o.result.Outcome; o.result.Circled && (*end == kernel.StepLimit || *end == kernel.TimeLimit) {
 		*end = kernel.LockCycle // the limit has come before the patience with that circle ran out
 	}
 	switch o.result.Outcome {
 	case kernel.Deadlock, kernel.LockCycle, kernel.Unserved:
-		f.waits, f.problem.Wrong = waitingSite(o.result.Stacks), trace.Deadlock
+		f.Waits, f.problem.Wrong = waitingSite(o.result.Stacks), trace.Deadlock
 	case kernel.Livelock, kernel.Stuck, kernel.StepLimit, kernel.TimeLimit, kernel.RealLimit, kernel.MemoryLimit:
-		f.ended = plan.ByLimit
+		f.Ended = plan.ByLimit
 	}
 	stacks := func() string {
 		return "; the goroutines at that point:\n" + o.world.nodes.FormatStacks(o.result.Stacks)
@@ -34,46 +35,46 @@ func (p *program) judge(o *outcome) *failure {
 		if o.returned || o.world.skipped || o.world.leftOut {
 			return nil
 		}
-		f.message = "the test's function ended by runtime.Goexit"
+		f.Message = "the test's function ended by runtime.Goexit"
 	case kernel.Deadlock:
-		f.property = "deadlock"
-		f.message = "all goroutines are blocked, and no timer is pending\n" +
+		f.Property = "deadlock"
+		f.Message = "all goroutines are blocked, and no timer is pending\n" +
 			o.world.nodes.FormatStacks(o.result.Stacks)
 	case kernel.Unserved:
-		f.property = "deadlock"
-		f.message = fmt.Sprintf("all goroutines are blocked, some of them on a channel, timer or WaitGroup that "+
+		f.Property = "deadlock"
+		f.Message = fmt.Sprintf("all goroutines are blocked, some of them on a channel, timer or WaitGroup that "+
 			"was made outside of the world, and nothing woke them within %v of real time (Config.Watchdog):\n%s",
 			p.config.Watchdog, o.world.nodes.FormatStacks(o.result.Stacks))
 	case kernel.LockCycle:
-		f.property = "deadlock"
-		f.message = "some goroutines are waiting for each other's locks, while the rest keep running:\n" +
+		f.Property = "deadlock"
+		f.Message = "some goroutines are waiting for each other's locks, while the rest keep running:\n" +
 			o.world.nodes.FormatStacks(waiting(o.result.Stacks))
 	case kernel.Livelock:
-		f.property = "livelock"
-		f.message = fmt.Sprintf("goroutines kept running for at least %d scheduling decisions, "+
+		f.Property = "livelock"
+		f.Message = fmt.Sprintf("goroutines kept running for at least %d scheduling decisions, "+
 			"without waiting for time to pass (Config.MaxStill)%s", p.config.MaxStill, stacks())
 	case kernel.Stuck:
-		f.property = "no yield"
-		f.message = fmt.Sprintf("a goroutine ran for %v of real time without coming to a scheduling point "+
+		f.Property = "no yield"
+		f.Message = fmt.Sprintf("a goroutine ran for %v of real time without coming to a scheduling point "+
 			"(Config.Watchdog; set Config.Preempt to preempt it instead)%s", p.config.Watchdog, stacks())
 	case kernel.StepLimit:
-		f.property = "step limit"
-		f.message = fmt.Sprintf("%d scheduling decisions were made without the test ending (Config.MaxSteps)%s", o.result.Steps, stacks())
+		f.Property = "step limit"
+		f.Message = fmt.Sprintf("%d scheduling decisions were made without the test ending (Config.MaxSteps)%s", o.result.Steps, stacks())
 	case kernel.TimeLimit:
-		f.property = "time limit"
-		f.message = fmt.Sprintf("virtual time reached %v without the test ending (Config.MaxTime)%s", p.config.MaxTime, stacks())
+		f.Property = "time limit"
+		f.Message = fmt.Sprintf("virtual time reached %v without the test ending (Config.MaxTime)%s", p.config.MaxTime, stacks())
 	case kernel.RealLimit:
-		f.property = "real-time limit"
-		f.message = fmt.Sprintf("the world took more than %v of real time (Config.MaxReal)%s", p.config.MaxReal, stacks())
+		f.Property = "real-time limit"
+		f.Message = fmt.Sprintf("the world took more than %v of real time (Config.MaxReal)%s", p.config.MaxReal, stacks())
 	case kernel.MemoryLimit:
-		f.property = "memory limit"
-		f.message = fmt.Sprintf("the heap of the process grew beyond %d MB (Config.MaxMemory)%s", p.config.MaxMemory>>20, stacks())
+		f.Property = "memory limit"
+		f.Message = fmt.Sprintf("the heap of the process grew beyond %d MB (Config.MaxMemory)%s", p.config.MaxMemory>>20, stacks())
 	case kernel.Overflow:
 		o.world.overflowed(f, o.result.Stacks)
 	case kernel.Diverged:
 		return nil // whoever compares runs tells
 	default:
-		f.message = "the world ended for an unknown reason: " + o.result.Outcome.String()
+		f.Message = "the world ended for an unknown reason: " + o.result.Outcome.String()
 	}
 	return f
 }
@@ -90,9 +91,9 @@ func (w *World) overflowed(f *failure, stacks []kernel.Stack) {
 	repeated := slices.DeleteFunc(slices.Clone(s.Frames), func(frame kernel.Frame) bool { return times[frame] < 3 })
 	slices.SortFunc(repeated, func(a, b kernel.Frame) int { return cmp.Or(cmp.Compare(a.Func, b.Func), a.Line-b.Line) })
 	s.State, s.Frames = "stack overflow", slices.Compact(repeated)
-	f.where, _ = w.nodes.Owner(s.Group)
-	f.ended, f.site = plan.ByPanic, place.OfPanic(s)
-	f.property, f.message = "stack overflow", "the stack of a goroutine has grown beyond Go's limit (debug.SetMaxStack)"
+	f.Node, _ = w.nodes.Owner(s.Group)
+	f.Ended, f.Site = plan.ByPanic, place.OfPanic(s)
+	f.Property, f.Message = "stack overflow", "the stack of a goroutine has grown beyond Go's limit (debug.SetMaxStack)"
 	f.stack = []byte("these calls repeat in " + w.nodes.FormatStack(s))
 }
 
@@ -204,8 +205,11 @@ func (w *World) panicIn(what string, v any) {
 		message += n.Advice()
 	}
 	w.failWith(&failure{
-		message: message, stack: []byte(stack), site: place.OfPanic(panicked), ended: plan.ByPanic,
-		refusal: w.passesOnRefusal(message, values),
+		Failure: results.Failure{
+			Message: message, Site: place.OfPanic(panicked), Ended: plan.ByPanic,
+			Refusal: w.passesOnRefusal(message, values),
+		},
+		stack: []byte(stack),
 	})
 	w.endAtFailure()
 }

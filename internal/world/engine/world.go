@@ -422,70 +422,60 @@ func (w *World) FailNow() {
 	w.endAtFailure()
 }
 
-// A failure is what a failed world is reported by.
+// A failure is one that is still in its world, with what is needed to complete it when the world has ended.
 type failure struct {
-	property string // its name, if it has one
-	message  string
+	results.Failure
+
 	args     []any  // of which the user's code has made the message
 	differs  string // what differs from a serial order, without values
 	gist     string // the message without its data
 	file     string // of the site, if the signature needs its line
 	problem  trace.Problem
-	stack    []byte    // of a panic
-	where    string    // node
-	site     plan.Site // in the program, where it was found
-	ended    plan.Ended
-	waits    *plan.Site // see plan.File
-	stuck    bool       // likewise
+	stack    []byte // of a panic
 	asserted place.Assertion
 	logged   string // just before an assertion that has no message
-	step     uint64
-	at       time.Duration
 
-	byMachine bool // whether and when it occurs depends on the real machine
-	refusal   bool // the program has asked for something that worlds don't have
-	misuse    bool // the test has used this package wrongly
-	returned  bool // a node's function has returned an error
-
+	returned    bool // a node's function has returned an error
 	ofInvariant bool // see isAfterTheEnd
-
-	anomalies []plan.Anomaly // see results.Failure
 }
 
 func (w *World) fail(property, message string, stack []byte) {
-	w.failWith(&failure{property: property, message: unlabelled(message), stack: stack, site: place.Caller()})
+	w.failWith(&failure{
+		Failure: results.Failure{Property: property, Message: unlabelled(message), Site: place.Caller()},
+		stack:   stack,
+	})
 }
 
 // failWith records a failure, with where in the run it is, unless there is one already.
 func (w *World) failWith(f *failure) {
 	if w.over.Load() { // nobody would hear of it
-		w.afterwards(f.message)
+		w.afterwards(f.Message)
 		w.outer.Fail()
 		return
 	}
 	if w.isAfterTheEnd(f) {
 		return
 	}
-	f.refusal = f.refusal || w.passesOnRefusal(f.message, kernel.Panics())
+	f.Refusal = f.Refusal || w.passesOnRefusal(f.Message, kernel.Panics())
 	if f.args != nil {
 		w.dropAccepted(f)
 		f.problem = problemIn(f.args...)
 	}
 	w.describeAnomaly(f)
+	w.noteGist(f)
 	if w.accepts(f) {
 		w.noteAcceptedHere()
-		w.log.Add(trace.LogLine, "", "accepted: "+(&results.Failure{Property: f.property, Message: f.message}).Title())
+		w.log.Add(trace.LogLine, "", "accepted: "+(&results.Failure{Property: f.Property, Message: f.Message}).Title())
 		return
 	}
-	w.noteGist(f)
 	w.recorder.NoteEnd()
 	w.halt.failing(w, f)
-	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
+	w.log.Add(trace.PropertyFail, "", cmp.Or(f.Property, f.Message), trace.Text("message", f.Message))
 	m, _ := kernel.Now()
-	if f.where == "" {
-		f.where, _ = w.nodes.Owner(m.Group)
+	if f.Node == "" {
+		f.Node, _ = w.nodes.Owner(m.Group)
 	}
-	f.step, f.at = m.Step, m.At.Sub(w.nodes.Start)
+	f.Step, f.At = m.Step, m.At.Sub(w.nodes.Start)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failure = cmp.Or(w.failure, f)

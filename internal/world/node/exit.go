@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/machine"
 	"github.com/terrella-go/terrella/internal/world/machine/goproc"
@@ -51,7 +52,7 @@ func (n *Node) Ended(err error, expected bool) {
 		w.Logf("node %s: %v", n.Name, err)
 		n.kill("exit")
 	case errors.As(err, new(*goproc.EndError)): // no goroutine has a part in it
-		w.Fail(Failure{Message: fmt.Sprintf("node %s: %v", n.Name, err), Ended: plan.ByPanic})
+		w.Fail(results.Failure{Message: fmt.Sprintf("node %s: %v", n.Name, err), Ended: plan.ByPanic}, nil, nil)
 	case n.Supervisor != nil && len(kernel.Panics()) == 0:
 		n.FailAtExit("", fmt.Sprintf("node %s: %v, and it has no restart policy%s", n.Name, err, p.System.LastWords()))
 	default:
@@ -101,10 +102,8 @@ func (n *Node) cleanUpAfter(p Process) {
 // FailAtExit ends the world for the end of the current process.
 func (n *Node) FailAtExit(property, message string) {
 	stack := n.exitStack()
-	n.cluster.World.Fail(Failure{
-		Property: property, Message: message + n.Advice(),
-		Stack: []byte(n.cluster.FormatStack(stack)), Site: place.OfPanic(stack), Ended: plan.ByPanic,
-	})
+	f := results.Failure{Property: property, Message: message + n.Advice(), Site: place.OfPanic(stack), Ended: plan.ByPanic}
+	n.cluster.World.Fail(f, nil, []byte(n.cluster.FormatStack(stack)))
 }
 
 // exitStack returns where the node's service has exited. A script that ends after its Go program has failed only

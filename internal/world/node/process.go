@@ -11,6 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/machine/goproc"
@@ -93,7 +94,7 @@ func (n *Node) start(kind trace.Kind) {
 			}
 		case c.World.StatesProblem(err), !n.gaveUp(err):
 			message := fmt.Sprintf("node %s returned an error: %v", n.Name, err)
-			c.World.Fail(Failure{Message: message, Returned: err, Site: place.Caller()})
+			c.World.Fail(results.Failure{Message: message, Site: place.Caller()}, err, nil)
 		}
 		c.Log.Add(trace.Exit, n.Name, n.Name)
 		n.become(Exited)

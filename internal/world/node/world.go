@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/machine"
 )
@@ -16,8 +16,9 @@ type World interface {
 	// Logf adds a line to the world's log. Note adds one that only reports show, and that changes no hash.
 	Logf(format string, args ...any)
 	Note(line string)
-	// Fail ends the world by a failure, and Misused by a wrong use of the API. Neither returns.
-	Fail(Failure)
+	// Fail ends the world by a failure, and Misused by a wrong use of the API. Neither returns. A failure without
+	// a node is one of the current goroutine's. Returned is the error of a boot function, or nil.
+	Fail(f results.Failure, returned error, stack []byte)
 	// StatesProblem reports whether an error says that values are lost or doubled, which nothing excuses.
 	StatesProblem(error) bool
 	Misused(format string, args ...any)
@@ -30,18 +31,6 @@ type World interface {
 	// connects such a disk to the world.
 	DiskOptions() (o disk.Options, chosen bool)
 	DiskHooks() hooks.DiskConfig
-}
-
-// A Failure is how a node fails its world.
-type Failure struct {
-	Property, Message string
-	// Node is "" for the node of the current goroutine.
-	Node string
-	// Returned is the error of a boot function, if that is the failure.
-	Returned error
-	Stack    []byte
-	Site     plan.Site
-	Ended    plan.Ended
 }
 
 // A Launch is what a process runs.

@@ -1,16 +1,15 @@
-// Package accept reads the failure files that a test has given to sim.World.AcceptFile, and compares
-// worlds with them.
+// Package accept reads the failure files that a test knows, by its baseline or by sim.World.AcceptFile, and
+// compares worlds with them.
 package accept
 
 import (
 	"cmp"
-	"fmt"
 	"iter"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/failure/migrate"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
@@ -19,30 +18,26 @@ import (
 // files has those that were read, by the names that tests have given.
 var files sync.Map
 
-// Read returns a failure file that a test wants to accept, or says why that is not possible.
+// Read returns a failure file that a test wants to accept.
 func Read(name string) (*plan.File, error) {
 	if f, ok := files.Load(name); ok {
 		return f.(*plan.File), nil
 	}
 	f, err := migrate.ReadFailure(options.FromHome(name))
-	switch {
-	case err != nil:
-		return nil, err
-	case f.Anomalies != nil:
-	case needsNoFault(f):
-		return nil, fmt.Errorf("the failure of %s needs no fault, so no world can avoid it; use Accept", name)
-	case f.Cause == nil || len(f.Cause.Sites) == 0:
-		return nil, fmt.Errorf("%s names no guilty fault, because it is not minimized or is from an earlier release; "+
-			"take out this call, and then accept the file that this command writes:\n    terrella replay %s --smaller",
-			name, shell.File(name))
+	if err == nil {
+		files.Store(name, f)
 	}
-	files.Store(name, f)
-	return f, nil
+	return f, err
 }
 
-// needsNoFault reports whether a failure was minimized to none, or to only a stall that provides its timing. Files
+// IsMinimized reports whether a file says what its failure needs. If not, it covers no world but its own.
+func IsMinimized(f *plan.File) bool {
+	return f.Anomalies != nil || f.Cause != nil && len(f.Cause.Sites) > 0 || NeedsNoFault(f)
+}
+
+// NeedsNoFault reports whether a failure was minimized to none, or to only a stall that provides its timing. Files
 // with a signature have a cause otherwise.
-func needsNoFault(f *plan.File) bool {
+func NeedsNoFault(f *plan.File) bool {
 	c, _ := f.Plan.Case() // reading the file has checked it
 	if f.Cause != nil || f.Shrunk == nil || !c.Given {
 		return false
@@ -60,16 +55,38 @@ func Files(o *pool.Outcome) (paths []string) {
 	return paths
 }
 
-// Failures yields the names and the failures of the files that a world accepts.
-func Failures(o *pool.Outcome) iter.Seq2[string, *samebug.Failure] {
-	return func(yield func(string, *samebug.Failure) bool) {
+// accepted yields the entries and the contents of the files that a world accepts.
+func accepted(o *pool.Outcome) iter.Seq2[results.Accepted, *plan.File] {
+	return func(yield func(results.Accepted, *plan.File) bool) {
 		for _, a := range o.Accepted {
 			if !a.File || a.Lifted {
 				continue
 			}
 			// If the file can't be read, the world has failed for that.
-			file, err := Read(a.Name)
-			if err == nil && !yield(a.Name, samebug.In(file).With(cmp.Or(a.Moved, file.Cause))) {
+			if file, err := Read(a.Name); err == nil && !yield(a, file) {
+				return
+			}
+		}
+	}
+}
+
+// Judged yields the names and the contents of the files with which the search has to compare the failure of a world.
+func Judged(o *pool.Outcome) iter.Seq2[string, *plan.File] {
+	return func(yield func(string, *plan.File) bool) {
+		for a, file := range accepted(o) {
+			if a.IsJudged() && IsMinimized(file) && !yield(a.Name, file) {
+				return
+			}
+		}
+	}
+}
+
+// Failures is like [Judged], and yields the failures of those files with their causes of today.
+func Failures(o *pool.Outcome) iter.Seq2[string, *results.Failure] {
+	return func(yield func(string, *results.Failure) bool) {
+		for a, file := range accepted(o) {
+			today := results.FailureIn(file).With(cmp.Or(a.Moved, file.Cause))
+			if a.IsJudged() && IsMinimized(file) && !yield(a.Name, today) {
 				return
 			}
 		}
@@ -79,9 +96,11 @@ func Failures(o *pool.Outcome) iter.Seq2[string, *samebug.Failure] {
 // Saved reports whether a world accepts what a file has saved: by that very file, or by one that
 // covers it. The file's plan may have another failure by now.
 func Saved(o *pool.Outcome, f *options.File) bool {
-	for name := range Failures(o) {
-		known, _ := Read(name) // was read already
-		if options.FromHome(name) == options.FromHome(f.Name) || samebug.Covers(samebug.In(known), samebug.In(f.File)) {
+	for a, known := range accepted(o) {
+		if options.FromHome(a.Name) == options.FromHome(f.Name) {
+			return true
+		}
+		if IsMinimized(known) && IsMinimized(f.File) && samebug.Covers(results.FailureIn(known), results.FailureIn(f.File)) {
 			return true
 		}
 	}
@@ -92,9 +111,19 @@ func Saved(o *pool.Outcome, f *options.File) bool {
 // whether that file covers it.
 func Resembles(o *pool.Outcome) bool {
 	for _, known := range Failures(o) {
-		if known.Anomalies == nil && samebug.CoversSymptom(known, samebug.Of(o.Failure)) {
+		if samebug.CoversSymptom(known, o.Failure) {
 			return true
 		}
 	}
 	return false
+}
+
+// WithoutFault returns the accepted file that has the symptom of a world and needs no fault, or "".
+func WithoutFault(o *pool.Outcome) string {
+	for name, file := range Judged(o) {
+		if NeedsNoFault(file) && samebug.CoversSymptom(results.FailureIn(file), o.Failure) {
+			return name
+		}
+	}
+	return ""
 }

@@ -113,7 +113,7 @@ func (q *Inquiry) fails(cases []plan.Case) int {
 	}
 	n := 0
 	for o := range q.Each(tasks) {
-		if samebug.Of(q.First.Failure).ReproducedBy(o.Failure) {
+		if samebug.Reproduces(q.First.Failure, o.Failure) {
 			n++
 		}
 		if q.Late() {

@@ -53,7 +53,7 @@ func (q *Inquiry) rate(in plan.Variation, base *pool.Outcome, vary func(number u
 		}
 		for o := range q.Each(tasks) {
 			rate.Of++
-			if samebug.Of(q.First.Failure).ReproducedBy(o.Failure) && !variations.Exceeds(o, base) {
+			if samebug.Reproduces(q.First.Failure, o.Failure) && !variations.Exceeds(o, base) {
 				rate.Fails++
 			}
 			left -= time.Duration(q.Test.Cost(o))

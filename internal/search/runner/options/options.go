@@ -43,9 +43,9 @@ type Options struct {
 	Snapshots bool
 	// KeepGoing has a test go on after a failure.
 	KeepGoing bool
-	// Baseline says what becomes of the known findings of a test with workload.Serial.
+	// Baseline says what becomes of the known failures of a test.
 	Baseline BaselineMode
-	// Overview is the directory for the overviews of such tests, or empty.
+	// Overview is the directory for the overviews of tests with workload.Serial, or empty.
 	Overview string
 	// Since is a git revision, or empty. A sweep begins with the requests whose code has changed since then.
 	Since string
@@ -108,8 +108,8 @@ func (o *Options) Register() error {
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.Func("sim.baseline",
-		"with the `mode` update, run the complete sweep of each test with workload.Serial, and write its findings "+
-			"to the test's baseline, so that only new ones fail it; with ignore, report the known findings too",
+		"with the `mode` update, write the failures of each test to its baseline, so that only new ones fail it, and "+
+			"run the complete sweep of workload.Serial for that; with ignore, report the known failures too",
 		o.readBaseline)
 	flag.StringVar(&o.Overview, "sim.overview", "",
 		"write a page with the requests, the sweep and the findings of each test with workload.Serial into this "+

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/accept"
@@ -23,9 +24,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	if r.Confirmation.replaced { // the run that found the failure may have had another bug than its replay
 		return at
 	}
-	first, found := samebug.Of(r.First.Failure), samebug.Of(smallest.Failure).With(cause)
+	first, found := r.First.Failure, smallest.Failure.With(cause)
 	for name, known := range accept.Failures(smallest) {
-		if known.Anomalies != nil { // the world has compared itself with such a file
+		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
 		}
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
@@ -41,12 +42,12 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 
 // whyNotAccepted says how a failure differs from that of an accepted file, if they have much in common.
 // The failure is given as it was first found, and as it was minimized.
-func whyNotAccepted(name string, known, first, found *samebug.Failure) string {
+func whyNotAccepted(name string, known, first, found *results.Failure) string {
 	differs := func(how string, accepted, here any) string {
 		return fmt.Sprintf("The test accepts %s, which has %s.\n    accepted: %s\n    here:     %s\n"+
 			"If it is the same bug, accept the new file too.", name, how, accepted, here)
 	}
-	oneLine := func(f *samebug.Failure) string { return strings.Join(strings.Fields(f.Message), " ") }
+	oneLine := func(f *results.Failure) string { return strings.Join(strings.Fields(f.Message), " ") }
 	symptom, cause := samebug.CoversSymptom(known, found), samebug.Covers(known, known.With(found.Cause))
 	switch {
 	case symptom && cause:

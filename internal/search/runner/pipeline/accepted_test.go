@@ -3,6 +3,7 @@ package pipeline
 import (
 	"cmp"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,9 +59,9 @@ func TestAcceptedFileCoversNothingThatSpoilsLaterWorlds(t *testing.T) {
 }
 
 func TestFailureIsNotAcceptedForWhatMinimizingMakesOfIt(t *testing.T) {
-	file := saveWithCause(t, results.Failure{Signature: "litter"})
+	file := saveWithCause(t, results.Failure{Signature: []string{"litter"}})
 	world := func(fault, signature string) *pool.Outcome {
-		return failsAfter(fault, results.Failure{Signature: signature}, file)
+		return failsAfter(fault, results.Failure{Signature: strings.Split(signature, "\n")}, file)
 	}
 	for what, c := range map[string]struct {
 		first    *pool.Outcome

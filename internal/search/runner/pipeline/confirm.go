@@ -91,7 +91,7 @@ func (p *Pipeline) confirmSmaller(r Result, smaller Reduction) Reduction {
 	p.Observer.Step("replaying the failure file")
 	r.Reduction = smaller
 	smaller.replay = p.replay(r, false)
-	if o := smaller.replay.outcome; o != nil && samebug.Of(smaller.outcome.Failure).ReproducedBy(o.Failure) {
+	if o := smaller.replay.outcome; o != nil && samebug.Reproduces(smaller.outcome.Failure, o.Failure) {
 		return smaller
 	}
 	smaller.notes = append(smaller.notes, "The minimized failure was replayed from its file, and "+
@@ -142,7 +142,7 @@ func mismatch(was, o *pool.Outcome) string {
 	switch {
 	case o.Failure == nil:
 		return "it passes"
-	case !samebug.Of(was.Failure).ReproducedBy(o.Failure):
+	case !samebug.Reproduces(was.Failure, o.Failure):
 		return "it fails in another way: " + report.Title(o.Failure)
 	case was.Failure.Machine: // where it ends depends on real time
 	case o.Schedule != was.Schedule:

@@ -8,7 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/cause"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
@@ -20,11 +20,11 @@ import (
 type investigation struct {
 	*Pipeline
 	workers pool.Workers
-	want    *samebug.Failure
+	want    *results.Failure
 }
 
 func (p *Pipeline) begin(q Request) *investigation {
-	v := &investigation{Pipeline: p, want: samebug.Of(q.First.Failure)}
+	v := &investigation{Pipeline: p, want: q.First.Failure}
 	v.workers.Add(p.Host.RunUntil)
 	return v
 }

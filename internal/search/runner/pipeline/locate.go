@@ -31,8 +31,8 @@ const causeShare = 4
 // locate finds the cause of a minimized failure. That may show that minimizing has slipped to an accepted
 // bug, so it also returns the reduction to go on with.
 func (v *investigation) locate(r Result) (Reduction, Location) {
-	if r.Brief {
-		return r.Reduction, Location{}
+	if r.Brief || r.Reduction.acceptedBy != "" {
+		return r.Reduction, Location{AcceptedBy: r.Reduction.acceptedBy}
 	}
 	v.Observer.Stage("moving the fault to other calls")
 	if r.Reduction.wide != nil && r.Reduction.outcome != nil {
@@ -106,7 +106,7 @@ func (v *investigation) firstHarm(r Result) *faults.Hit {
 			return false
 		}
 		o := run(begun)
-		fails := v.want.ReproducedBy(o.Failure)
+		fails := samebug.Reproduces(v.want, o.Failure)
 		if fails {
 			hits = o.Hits
 		}
@@ -135,14 +135,14 @@ func causeAt(hit *faults.Hit) *plan.Cause {
 
 // causeOf returns the cause of a run, or nil if it does not show the failure or needs no fault.
 func (v *investigation) causeOf(r Result, o *pool.Outcome) *plan.Cause {
-	if !v.want.ReproducedBy(o.Failure) {
+	if !samebug.Reproduces(v.want, o.Failure) {
 		return nil
 	}
 	q := v.inquiry(r)
 	q.Smallest = o
 	// The window of one bug may end where the window of another begins, and both may fail the same check.
 	isSame := func(f *results.Failure) bool {
-		return v.want.ReproducedBy(f) && samebug.SharesDetail(samebug.Of(o.Failure), samebug.Of(f))
+		return samebug.Reproduces(v.want, f) && samebug.SharesDetail(o.Failure, f)
 	}
 	return q.Cause(isSame, r.Budget/causeShare)
 }
@@ -165,7 +165,7 @@ func (v *investigation) strongerCause(r Result, weaker *plan.Cause) *plan.Cause 
 	run := func() *pool.Outcome { return v.Host.Run(pool.Task{Case: c, Options: worker.Options{Unaccept: true}}) }
 	o := run()
 	// A rounded time may lie on the edge of the window, where the schedule decides whether a fault does harm.
-	for left := edgeSchedules; left > 0 && !v.want.ReproducedBy(o.Failure) && !v.Host.Late(); left-- {
+	for left := edgeSchedules; left > 0 && !samebug.Reproduces(v.want, o.Failure) && !v.Host.Late(); left-- {
 		c.Luck, c.FIFO = c.Luck+1, false
 		o = run()
 	}

@@ -28,6 +28,8 @@ type Reduction struct {
 	wide    *plan.Case // see shrink.Search.Wide
 	strict  int        // see failsBeyondExt4
 	notes   []string
+	// acceptedBy is the accepted file that needs no fault, if the failure has turned out to be its bug.
+	acceptedBy string
 
 	finished    bool // the search has ended before its budget
 	late        bool // it had to end early
@@ -39,13 +41,14 @@ type Reduction struct {
 // about can be followed.
 type minimizer struct {
 	*investigation
-	request  Request
-	first    replay
-	fate     *follow.Fate  // of the value in the first run, if that was recorded and names one
-	hasCalls bool          // the first run has calls at which a narrow fault can be tried
-	haste    plan.Haste    // of the trials
-	ext4     bool          // all cases are run with ext4
-	avoid    []*plan.Cause // a case with a fault in one of these windows is rejected
+	request   Request
+	first     replay
+	fate      *follow.Fate  // of the value in the first run, if that was recorded and names one
+	hasCalls  bool          // the first run has calls at which a narrow fault can be tried
+	haste     plan.Haste    // of the trials
+	unaccepts bool          // the trials have to show the bugs of accepted files too
+	ext4      bool          // all cases are run with ext4
+	avoid     []*plan.Cause // a case with a fault in one of these windows is rejected
 
 	// confirmed is the last full run that has shown the bug.
 	confirmed *pool.Outcome
@@ -71,6 +74,9 @@ func (v *investigation) minimize(r Result) Reduction {
 	v.Observer.Stage("minimizing the failure")
 	m := &minimizer{investigation: v, request: r.Request, first: r.Confirmation.replay}
 	m.haste = plan.Haste{Property: v.want.Property, Part: hastePart}
+	// Without its faults, the failure may turn out to be a known one that needs none.
+	faultless := accept.WithoutFault(r.First)
+	m.unaccepts = faultless != "" && !v.AcceptsNothing
 	start := r.start()
 	for !m.fails(start) {
 		switch {
@@ -91,6 +97,9 @@ func (v *investigation) minimize(r Result) Reduction {
 		m.hasCalls = len(m.first.outcome.Detail().Calls) > 0
 	}
 	smaller := m.shrink(start)
+	if m.unaccepts && smaller.outcome != nil && len(smaller.outcome.Detail().Begun) == 0 {
+		return Reduction{acceptedBy: faultless}
+	}
 	if !r.Brief {
 		smaller.strict = v.failsBeyondExt4(cmp.Or(smaller.outcome, r.First))
 	}
@@ -147,6 +156,7 @@ func (m *minimizer) task(c plan.Case) pool.Task {
 		c = onExt4(c)
 	}
 	t := pool.Task{Case: c, Options: worker.Options{EnforceLimits: !m.first.outcome.Fit.Exceeded}}
+	t.Unaccept = m.unaccepts
 	if m.avoid != nil {
 		t.Hits = faults.AllClasses
 	}
@@ -179,7 +189,7 @@ func (m *minimizer) try(cases []plan.Case) iter.Seq[shrink.Result] {
 	}
 	return func(yield func(shrink.Result) bool) {
 		for o := range m.each(tasks) {
-			res := shrink.Result{Fails: m.want.ReproducedBy(o.Failure) && !m.slipped(o), Work: m.Test.Cost(o)}
+			res := shrink.Result{Fails: samebug.Reproduces(m.want, o.Failure) && !m.slipped(o), Work: m.Test.Cost(o)}
 			if res.Fails {
 				res.At = o.Failure.At
 			}
@@ -205,7 +215,7 @@ func (m *minimizer) confirm(c plan.Case) shrink.Result {
 	t.Record = m.fate != nil || m.hasCalls && !shrink.Small(c) // only a recorded run notes its calls
 	o := m.Host.Run(t)
 	rejected := shrink.Result{Work: m.Test.Cost(o)}
-	if !m.want.ReproducedBy(o.Failure) {
+	if !samebug.Reproduces(m.want, o.Failure) {
 		m.haste.Part /= hasteStep
 		return rejected
 	}
@@ -229,13 +239,13 @@ func (m *minimizer) confirm(c plan.Case) shrink.Result {
 }
 
 // withFate returns the failure of a recorded run, with the fate of its value, which may be nil.
-func withFate(f *results.Failure, run *trace.Run, fate *follow.Fate) *samebug.Failure {
-	out, fate := samebug.Of(f), cmp.Or(fate, new(follow.Fate))
-	out.Fate = &samebug.Fate{
+func withFate(f *results.Failure, run *trace.Run, fate *follow.Fate) *results.Failure {
+	out, fate := *f, cmp.Or(fate, new(follow.Fate))
+	out.Fate = &results.Fate{
 		Finding: string(fate.Finding), Holder: fate.Holder, Acknowledged: fate.Acknowledged, Reached: fate.Reached,
 		Waits: follow.LongWaits(run),
 	}
-	return out
+	return &out
 }
 
 // resultOf returns what the search may know of a full run that has failed. The fate may be nil.

@@ -15,7 +15,7 @@ import (
 func (p *Pipeline) describeReplacement(found, replayed *pool.Outcome) string {
 	text := "The first run, which found the failure, differs from the second run, which replayed it.\n" +
 		"The replay fails too and repeats itself, so this report and the failure file are based on the replay.\n"
-	if !samebug.Of(found.Failure).ReproducedBy(replayed.Failure) {
+	if !samebug.Reproduces(found.Failure, replayed.Failure) {
 		text += "The first run failed in another way, which may be another bug: " + report.Title(found.Failure) + "\n"
 	}
 	parting := p.compareSteps(found, replayed)

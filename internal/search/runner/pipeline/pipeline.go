@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
-	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/accept"
 	"github.com/terrella-go/terrella/internal/search/worker"
@@ -89,6 +88,8 @@ type Request struct {
 	Dir string
 	// Brief asks for a minimized file alone.
 	Brief bool
+	// Unannounced says that the failure is not going to fail the test, so the observer is not told that it does.
+	Unannounced bool
 }
 
 // A Result has what the stages have found out. Those that have not run leave their parts zero.
@@ -115,7 +116,7 @@ func (r *Result) Smallest() *pool.Outcome { return cmp.Or(r.Reduction.outcome, r
 func (p *Pipeline) Investigate(q Request) *Result {
 	for {
 		r := p.investigate(q)
-		if r.Location.AcceptedBy == "" {
+		if r.Location.AcceptedBy == "" || r.Location.Cause == nil {
 			return &r
 		}
 		q.First = p.Host.Run(pool.Task{Case: r.withoutTrigger()})
@@ -133,7 +134,7 @@ func (p *Pipeline) investigate(q Request) Result {
 	switch {
 	case p.Host.Late(): // even the run that confirms the failure may not come to its end
 		minimizes = false
-		p.Observer.Confirmed(q.First)
+		p.announce(q)
 	case minimizes:
 		v.workers.Join(p.Test, q.workers()-1)
 	}
@@ -144,11 +145,11 @@ func (p *Pipeline) investigate(q Request) Result {
 	}
 	if r.Confirmation.replaced {
 		q = r.Request
-		v.want = samebug.Of(q.First.Failure)
+		v.want = q.First.Failure
 		minimizes = minimizes && !q.First.Failure.Machine
 	}
 	if !accept.Resembles(q.First) {
-		p.Observer.Confirmed(q.First)
+		p.announce(q)
 	}
 	r.Saved = p.save(r) // the file is written early and often, in case that the process is ended
 	if minimizes {
@@ -158,7 +159,7 @@ func (p *Pipeline) investigate(q Request) Result {
 			Discard(r.Saved.Name)
 			return r
 		}
-		p.Observer.Confirmed(q.First)
+		p.announce(q)
 		r.Measurement = v.measure(r)
 		r.Reduction = v.minimizeSchedule(r)
 		r.Measurement.sleeps = v.listSleeps(r)
@@ -171,4 +172,10 @@ func (p *Pipeline) investigate(q Request) Result {
 		r.Explaining = time.Since(began) - r.Minimizing
 	}
 	return r
+}
+
+func (p *Pipeline) announce(q Request) {
+	if !q.Unannounced {
+		p.Observer.Confirmed(q.First)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/shrink"
 	"github.com/terrella-go/terrella/internal/search/worker"
@@ -29,7 +30,7 @@ func (v *investigation) minimizeSchedule(r Result) Reduction {
 	smaller := r.Reduction
 	smaller.used = shrink.Cost{Runs: smaller.used.Runs + s.Used().Runs, Work: smaller.used.Work + s.Used().Work}
 	smaller.outcome = v.Host.Run(pool.Task{Case: c, Options: worker.Options{Check: true, RecordTriggers: true}})
-	if !v.want.ReproducedBy(smaller.outcome.Failure) {
+	if !samebug.Reproduces(v.want, smaller.outcome.Failure) {
 		return r.Reduction
 	}
 	smaller = v.confirmSmaller(r, smaller)
@@ -57,7 +58,7 @@ func (v *investigation) trySchedule(c plan.Case, turns int) shrink.ScheduleResul
 		return shrink.ScheduleResult{}
 	}
 	o := v.Host.Run(pool.Task{Case: c, Options: worker.Options{Brief: true, ListTurns: turns}})
-	res := shrink.ScheduleResult{Fails: v.want.ReproducedBy(o.Failure), Passes: o.Passed(), Work: v.Test.Cost(o)}
+	res := shrink.ScheduleResult{Fails: samebug.Reproduces(v.want, o.Failure), Passes: o.Passed(), Work: v.Test.Cost(o)}
 	if res.Fails {
 		res.Turns = slices.DeleteFunc(o.Turns, func(t plan.Turn) bool { return t.Step > o.Failure.Step })
 	}

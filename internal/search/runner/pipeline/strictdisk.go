@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/faults"
@@ -46,7 +47,7 @@ func (v *investigation) failsBeyondExt4(o *pool.Outcome) (fails int) {
 		}
 	}
 	for o := range v.each(strict) {
-		if v.want.ReproducedBy(o.Failure) {
+		if samebug.Reproduces(v.want, o.Failure) {
 			fails++
 		}
 	}

@@ -1,0 +1,114 @@
+package runner
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/runner/accept"
+	"github.com/terrella-go/terrella/internal/search/runner/branches"
+	"github.com/terrella-go/terrella/internal/search/worker"
+)
+
+// withoutKnown is a [Program] whose worlds get past the failure files that their test knows, by its baseline or by
+// AcceptFile. A world only records its failure. This runs it again without the known bug, so that it gets further.
+type withoutKnown struct {
+	Program
+	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
+	moved map[string]*plan.Cause
+	// latest is the last world that had a known bug, and met has the files of its bugs.
+	latest search.Remainder
+	met    []string
+}
+
+func (p *withoutKnown) Run(c plan.Case, how worker.Options) *pool.Outcome {
+	t := pool.Task{Case: c, Options: how}
+	if how.Compare == nil || !p.isLatest(c, how) {
+		return p.subtract(t, p.Program.Run(c, how))
+	}
+	// The steps of this run are compared with the last run of that world, which has left something out.
+	how.Withheld, how.Waived = p.latest.Task.Withheld, p.latest.Task.Waived
+	return p.mark(p.Program.Run(c, how), p.met)
+}
+
+func (p *withoutKnown) RunBranch(b *branches.Branch) *pool.Outcome {
+	o := p.Program.RunBranch(b)
+	if o == nil {
+		return nil
+	}
+	return p.subtract(b.Task, o)
+}
+
+func (p *withoutKnown) State() any { return [2]any{p.Program.State(), len(p.moved)} }
+
+func (p *withoutKnown) Want(f *results.Failure) {
+	p.met = nil
+	p.Program.Want(f)
+}
+
+func (p *withoutKnown) Show(c plan.Case, step uint64) (string, error) {
+	return p.Program.Show(p.asItRan(c), step)
+}
+
+func (p *withoutKnown) Debug(c plan.Case, step uint64) *pool.Outcome {
+	return p.Program.Debug(p.asItRan(c), step)
+}
+
+func (p *withoutKnown) Exec(c plan.Case, step uint64, q worker.Exec, t worker.Terminal) (*worker.Executed, error) {
+	return p.Program.Exec(p.asItRan(c), step, q, t)
+}
+
+// asItRan returns a case without the faults that its latest run has left out.
+func (p *withoutKnown) asItRan(c plan.Case) plan.Case {
+	if !p.isLatest(c, worker.Options{}) {
+		return c
+	}
+	return p.latest.PlainCase()
+}
+
+func (p *withoutKnown) isLatest(c plan.Case, how worker.Options) bool {
+	return p.met != nil && !how.Unaccept && reflect.DeepEqual(p.latest.Task.Case, c.Clone())
+}
+
+// subtract returns what is left of the first run of a task without the known bugs.
+func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
+	p.met = nil
+	if o.Failure == nil {
+		return o
+	}
+	run := func(t pool.Task) *pool.Outcome { return p.Program.Run(t.Case, t.Options) }
+	var names []string
+	var known search.Known
+	for name, file := range accept.Judged(o) {
+		bug := search.Bug{Failure: results.FailureIn(file), NeedsNoFault: file.Cause == nil}
+		bug.Relocate = func() *plan.Cause {
+			if _, done := p.moved[name]; !done {
+				p.moved[name] = accept.Relocate(file, run)
+			}
+			return p.moved[name]
+		}
+		names = append(names, name)
+		known = append(known, bug)
+	}
+	t.Case = t.Case.Clone()
+	r := known.Subtract(pool.Serial(run), t, o)
+	for _, i := range r.Met {
+		p.latest = r
+		p.met = append(p.met, names[i])
+	}
+	return p.mark(r.Outcome, p.met)
+}
+
+// mark notes in an outcome which known bugs its world has had, and where their causes are today.
+func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
+	for i, a := range o.Accepted {
+		if a.IsJudged() {
+			o.Accepted[i].Occurred = slices.Contains(met, a.Name)
+			o.Accepted[i].Moved = p.moved[a.Name]
+		}
+	}
+	return o
+}
