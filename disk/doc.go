@@ -151,7 +151,7 @@ package disk
 // above it. Each of its files only names its origin in the cache until a program opens it for writing
 // (roots.go), and real processes map programs straight from there. Only on such a disk do files have
 // owners, and each call is then checked against the caller's credentials (owners.go). The tests in
-// internal/ci/conform/programs compare those rules with the real kernel's.
+// test/conform/programs compare those rules with the real kernel's.
 //
 // Nodes that share a volume have views of one disk (views.go). Each has a root directory and mounts of
 // its own (mounts.go), and all have the same inodes, journal and faults.

@@ -11,13 +11,13 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/terrella-go/terrella/internal/bugs/prepared"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/testdata/prepared"
 )
 
 // An observation is a set of options that must not change a world.
@@ -61,8 +61,8 @@ var otherOptions = map[string]string{
 	"Exact":           "it changes how long work takes",
 	"MaxSteps":        "it ends the world early",
 	"References":      "it only names the directory of a cache",
-	"Reference":       "it makes the world a reference; internal/bugs/snapshots compares the hashes",
-	"SharesBeginning": "it says where the world may run; internal/bugs/snapshots compares the hashes",
+	"Reference":       "it makes the world a reference; test/bugs/snapshots compares the hashes",
+	"SharesBeginning": "it says where the world may run; test/bugs/snapshots compares the hashes",
 	"WarmUp":          "it may run another scenario",
 }
 

@@ -52,7 +52,7 @@ func newProblem(wrong trace.Wrong, values []string) error {
 // A refusal, a wrong use of this package, a data race, nondeterminism, and limits of real time or
 // memory can't be accepted.
 //
-// [World.AcceptFile] accepts a failure more narrowly, and so does the baseline of a test with workload.Serial.
+// [World.AcceptFile] accepts a failure more narrowly, and so does the test's baseline.
 //
 // The test reports a kind that no world had. With -sim.unaccept=NAME that kind fails as usual.
 func (w *World) Accept(name, reason string) { w.engine.Accept(name, reason) }
@@ -69,7 +69,9 @@ func (w *World) Accept(name, reason string) { w.engine.Accept(name, reason) }
 // The file of a finding of workload.Serial covers that finding instead, wherever the fault is, as an entry of the
 // test's baseline would.
 //
+// The file of any other failure that needs no fault covers its symptom where that occurs without faults too.
+//
 // The file's name is relative to the directory of the package. The reason is for readers, such as the
-// address of a bug report. Call AcceptFile in the test's function, before [World.Inject]. Any other
-// failure that needs no fault can only be accepted by [World.Accept].
+// address of a bug report. Call AcceptFile in the test's function, before [World.Inject]. The flag
+// -sim.baseline=update accepts files in the same way, without an edit of the test.
 func (w *World) AcceptFile(file, reason string) { w.engine.AcceptFile(file, reason) }

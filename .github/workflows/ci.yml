@@ -72,7 +72,8 @@ jobs:
           go-version: "1.26"
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server
-      - run: go test -timeout=60m ./internal/world/machine/native/... ./internal/ci/conform/programs ./sim/services/...
+      - run: go test -timeout=60m ./internal/world/machine/native/... ./sim/services/...
+      - run: go test -C test -timeout=60m ./conform/programs
       - run: go test -short -timeout=30m ./sim
       - run: go test -C examples/stack -timeout=30m ./e2e -sim.runs=2
 

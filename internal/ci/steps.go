@@ -25,7 +25,7 @@ type step struct {
 
 // The tests of these directories check Terrella's verdicts.
 const (
-	effectsDir = "internal/bugs/effects"
+	effectsDir = "test/bugs/effects"
 	scriptsDir = "cmd/terrella/e2e"
 )
 
@@ -34,14 +34,14 @@ const (
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers,
 
-	effectsDir: integration, scriptsDir: integration, "internal/ci/conform/variables": integration,
+	"test": integration, effectsDir: integration, scriptsDir: integration, "test/conform/variables": integration,
 
 	"examples/stack": databases,
 
 	"sim/compose/reader": examples, "internal/build/images/pull": examples,
 
 	"sim/services/servers": long, "internal/report/decode/wire": long,
-	"internal/ci/conform/programs": long, "internal/bugs/schedules": long, "internal/finding": long,
+	"test/conform/programs": long, "test/bugs/schedules": long, "test/finding": long,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
@@ -50,8 +50,8 @@ var dirTiers = map[string]*tier{
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
 	"examples/jobs": long, "examples/workflow": long, "examples/deposed": long, "examples/goleveldb": long,
 	"examples/twophase": long, "examples/lease": long, "examples/gossip": long, "examples/checkout": long,
-	"internal/ci/conform/docker": long, "internal/ci/conform/ownimage": long, "internal/ci/conform/s3": long,
-	"internal/ci/conform/stacks": long, "internal/ci/conform/system": long, "nats": long,
+	"test/conform/docker": long, "test/conform/ownimage": long, "test/conform/s3": long,
+	"test/conform/stacks": long, "test/conform/system": long, "nats": long,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -70,6 +70,9 @@ func steps(emulator string) ([]step, error) {
 	goRun := func(args ...string) func(io.Writer) error {
 		return func(w io.Writer) error { return stockGo(w, ".", append([]string{"run"}, args...)...) }
 	}
+	exact := func(args ...string) func(io.Writer) error {
+		return func(w io.Writer) error { return stockGo(w, "test", append([]string{"run", "./exact"}, args...)...) }
+	}
 	all := []step{
 		{name: "format", run: func(io.Writer) error { return checkFormat() }},
 		{name: "browser", tier: browser, run: needBrowser},
@@ -79,7 +82,7 @@ func steps(emulator string) ([]step, error) {
 		{name: "fetch Go releases", tier: long, alone: true,
 			run: onReleases(func(_ io.Writer, _ []string, err error) error { return err })},
 		// The verdicts come first: a missed bug, a false alarm or a changed world matters more than any other failure.
-		{name: "known worlds", tier: known, run: goRun("./internal/exact", "-known", fmt.Sprint("-short=", !long.on))},
+		{name: "known worlds", tier: known, run: exact("-known", fmt.Sprint("-short=", !long.on))},
 		testStep(effectsDir),
 		testStep(scriptsDir),
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
@@ -108,7 +111,7 @@ func steps(emulator string) ([]step, error) {
 		}},
 		step{name: "simulator under the race detector", run: simulatorUnderRace},
 		step{name: "worlds of programs that are linked otherwise", run: linkedOtherwise},
-		step{name: "same worlds in two processes", run: goRun("./internal/exact", "-runs=25")},
+		step{name: "same worlds in two processes", run: exact("-runs=25")},
 		step{name: "real programs on an arm64 kernel", run: func(w io.Writer) error {
 			if err := needEmulator(w); err != nil {
 				return err
@@ -218,7 +221,7 @@ var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(build/(toolchain|reexec)|r
 // integrates matches the directories of the main module that belong to the tier of that name. They have no steps of
 // their own, because one go command keeps the cores busier than several.
 var integrates = regexp.MustCompile(
-	`^(cmd|examples|sim/(services|compose|workload)|internal/(bugs|search/campaign|ci/(conform|measure)))(/|$)`)
+	`^(cmd|examples|sim/(services|compose|workload)|internal/search/campaign)(/|$)`)
 
 // testFlags returns the arguments of go test. The time is for machines that are slow, or busy.
 func testFlags() []string {

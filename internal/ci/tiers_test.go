@@ -63,7 +63,7 @@ func TestVerdictsComeFirst(t *testing.T) {
 	}
 	landing := names(slices.DeleteFunc(all, func(s step) bool { return s.tier == long }))
 	tests := landing[slices.Index(landing, "toolchain")+1:]
-	for i, want := range []string{"known worlds", "test internal/bugs/effects", "test cmd/terrella/e2e"} {
+	for i, want := range []string{"known worlds", "test test/bugs/effects", "test cmd/terrella/e2e"} {
 		if tests[i] != want || slices.Contains(tests[i+1:], want) {
 			t.Errorf("the steps after the toolchain are %q; want %q once, at index %d", tests, want, i)
 		}

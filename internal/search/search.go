@@ -5,8 +5,8 @@
 //   - A [Source] decides which worlds run. There are [Seeds], the sweeps of package sweep, and the saved
 //     failures of a test.
 //   - A pool.Pool decides where they run.
-//   - [Known] decides which failures may be new bugs, and so are worth the pipeline. The others are only
-//     counted.
+//   - [Known] takes known bugs out of a world, and decides which failures are worth the pipeline. The others
+//     are only counted.
 //
 // The pipeline needs the test's binary, so it is in package runner/pipeline, and a campaign asks a
 // worker for it.

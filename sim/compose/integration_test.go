@@ -22,7 +22,7 @@ import (
 	"github.com/terrella-go/terrella/sim/compose"
 )
 
-// These tests speak Docker's API themselves. Those in internal/ci/conform/docker use its client libraries.
+// These tests speak Docker's API themselves. Those in test/conform/docker use its client libraries.
 
 // inWorlds runs the calling test in worlds, and reports false. There it reports true.
 func inWorlds(t *testing.T, test func(*testing.T), i compose.Integration, prepare func()) bool {

@@ -17,7 +17,7 @@ import (
 	"github.com/terrella-go/terrella/sim/compose"
 )
 
-// The tests of Go programs that share volumes are in internal/ci/conform/stacks. These are about images and servers.
+// The tests of Go programs that share volumes are in test/conform/stacks. These are about images and servers.
 
 // stackWithTools returns the directory of a compose file that has the volume "data". Its services can use the image
 // terrella.test/sharing, which has a shell, and a directory /data that belongs to the user app.

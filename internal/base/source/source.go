@@ -39,7 +39,7 @@ func Machinery(fn string) bool {
 func Simulator(path string) bool {
 	path = strings.TrimPrefix(path, library)
 	if own, ok := strings.CutPrefix(path+"/", module); ok {
-		return !hasPrefix(own, "examples/", "internal/bugs/")
+		return !hasPrefix(own, "examples/", "test/bugs/", "sim/testdata/prepared/")
 	}
 	return hasPrefix(path+"/", "pgregory.net/rapid/", "github.com/anishathalye/porcupine/", "golang.org/x/exp/rand/",
 		"github.com/google/go-cmp/")

@@ -16,7 +16,9 @@ const module = "github.com/terrella-go/terrella"
 var simulator = []string{module, "pgregory.net/rapid"}
 
 // programs are the exceptions: programs under test in Terrella's own module.
-var programs = []string{module + "/examples", module + "/internal/bugs", module + "/internal/ci/conform/variables"}
+var programs = []string{
+	module + "/examples", module + "/test/bugs", module + "/test/conform/variables", module + "/sim/testdata/prepared",
+}
 
 // initializedAgain are the packages of the standard library that each process initializes for itself: those
 // that have registries, defaults or loggers, and those whose init functions register something there.

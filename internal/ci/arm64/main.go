@@ -21,23 +21,25 @@ import (
 )
 
 const (
-	conformance = "internal/ci/conform/programs"
-	snapshots   = "internal/bugs/snapshots"
+	conformance = "test/conform/programs"
+	snapshots   = "test/bugs/snapshots"
 	compiler    = "aarch64-linux-gnu-gcc"
 )
 
-// tested are the packages whose tests the machine gets.
-var tested = []string{
-	"./" + conformance, "./internal/world/machine/native/stub", "./sim", "./sim/services/internal/selfcheck",
-	"./" + snapshots,
+// tested are the packages whose tests the machine gets, by their modules.
+var tested = map[string][]string{
+	".":    {"./internal/world/machine/native/stub", "./internal/world/engine", "./sim", "./sim/services/internal/selfcheck"},
+	"test": {"../" + conformance, "../" + snapshots},
 }
 
-// What the machine runs. Of package sim it has the tests of --exec, of faults that strike real programs, and of
-// programs that spin or are killed. Snapshots run without root, and under the security module Yama as Ubuntu sets it.
+// What the machine runs. Of package sim and its engine it has the tests of --exec, of faults that strike real programs,
+// and of programs that spin or are killed. Snapshots run without root, and under the security module Yama as Ubuntu
+// sets it.
 const (
 	programs = `./stub.test
 PROGRAMS_COMPILED=$PWD/programs ./programs.test -test.short -test.v -sim.dir=none
-./sim.test -test.run='CommandOnNode|FaultsStrikeReal|ARealProgramHasNotSynced' -test.v -sim.dir=none
+./engine.test -test.run=CommandOnNode -test.v -sim.dir=none
+./sim.test -test.run='FaultsStrikeReal|ARealProgramHasNotSynced' -test.v -sim.dir=none
 ./sim.test -test.run='ThreadThatSpins|KilledFromOutside' -test.v -sim.dir=none
 `
 	branches = `echo 1 > /proc/sys/kernel/yama/ptrace_scope
@@ -98,6 +100,10 @@ func run() error {
 
 // compile puts the tests and their programs into a directory.
 func compile(tests string) error {
+	tests, err := filepath.Abs(tests)
+	if err != nil {
+		return err
+	}
 	if err := os.CopyFS(filepath.Join(tests, "testdata"), os.DirFS(conformance+"/testdata")); err != nil {
 		return err
 	}
@@ -128,9 +134,16 @@ func compile(tests string) error {
 	if err != nil {
 		return err
 	}
-	build := exec.Command(tc.Command, append([]string{"test", "-c", "-vet=off", "-o", tests + "/"}, gotest.WithEngine(tested, "")...)...)
-	build.Env = append(append(os.Environ(), tc.Env()...), "GOOS=linux", "GOARCH=arm64", "CGO_ENABLED=0")
-	return show(build)
+	for module, packages := range tested {
+		args := append([]string{"test", "-c", "-vet=off", "-o", tests + "/"}, gotest.WithEngine(packages, "")...)
+		build := exec.Command(tc.Command, args...)
+		build.Dir = module
+		build.Env = append(append(os.Environ(), tc.Env()...), "GOOS=linux", "GOARCH=arm64", "CGO_ENABLED=0")
+		if err := show(build); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // show runs a command, with the output going to ours unless it has another place.

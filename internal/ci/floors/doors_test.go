@@ -38,7 +38,7 @@ var doors = []struct{ why, functions string }{
 			"internal/world/machine/memory.NewTracker"},
 	{"it looks at its own process, and opens the files again that this has open", "internal/world/snapshot"},
 	{"it removes the directory that it has named at random for a worker", "internal/search/worker.Process.listen"},
-	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/exact/replays"},
+	{"it runs in this repository alone", "internal/ci"},
 	{"its files are in the user's cache, or the user names them or their directories", "internal/build/launcher"},
 	{"it runs on a node, whose disk is simulated", "sim/compose.request.send"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},

@@ -187,7 +187,6 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 		{"internal/world/machine/vfs", module + "/internal/world/machine/process", false},
 		{"sim", module + "/internal/ci", false},
 		{"sim/workload", module + "/internal/world/hooks", false},
-		{"cmd/terrella", module + "/internal/bugs/services", false},
 		{"net", "net/netip", true},
 		{"sim", module + "/net", true},
 		{"sim", "testing", true},

@@ -19,7 +19,8 @@ import (
 // sentences in a text: what a program needs to know stands in the answers of internal/search/worker, so that
 // any sentence can be reworded.
 var reporters = []string{
-	"sim", "internal/search", "internal/report", "internal/stack", "internal/serial/overlap", "internal/serial/scenario",
+	"sim", "internal/world/engine",
+	"internal/search", "internal/report", "internal/stack", "internal/serial/overlap", "internal/serial/scenario",
 	"internal/setup/probe", "internal/world/faults", "internal/world/node", "internal/world/record",
 	"internal/failure/results",
 }

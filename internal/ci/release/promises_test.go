@@ -67,7 +67,7 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("sim/services/options.go", "func ReplicaOf(", "func FollowerOf(")
 	plant("cmd/terrella/internal/setup/pull.go", `"archive"`, `"tar"`)
 	plant("internal/search/runner/options/options.go", `"sim.keepgoing"`, `"sim.all"`)
-	plant("sim/acceptfile.go", ") AcceptFile(", ") AcceptSaved(")
+	plant("sim/properties.go", ") AcceptFile(", ") AcceptSaved(")
 	plant("sim/services/options.go", "func Platform(", "func Provider(")
 	plant("cmd/terrella/internal/setup/pull.go", `"modules"`, `"libraries"`)
 	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type

@@ -97,7 +97,7 @@ var measurements = []measurement{
 		{"MiB", "`workload.Serial` with 100,000 untouched rows, peak memory of a process", mebibytes},
 	}, run: serialRows, guarded: "x-few", rounds: 1},
 	{rows: []row{{"x-edit", "`terrella init --try`, real time compared with one world of an edited test", ratio}},
-		run: benchmark("internal/ci/conform/stacks", "Answer", 5)},
+		run: benchmark("test/conform/stacks", "Answer", 5)},
 }
 
 func main() {

@@ -42,7 +42,7 @@ func (r *Runner) writeTrace(o *pool.Outcome) {
 
 // writeHashes appends a line to the file of -sim.hashes: the test, the seed, and what must be the same
 // for it in all processes, which are the steps, the virtual nanoseconds, the schedule hash and the
-// event hash. `go run ./internal/exact` compares such files.
+// event hash. `go run -C test ./exact` compares such files.
 func (r *Runner) writeHashes(o *pool.Outcome) {
 	r.t.Helper()
 	if r.options.Hashes == "" {

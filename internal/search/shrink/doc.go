@@ -21,7 +21,7 @@
 // provide the timing of a race. So a case that stays large is narrowed: a stall, a reset or a kill at one call takes
 // their place. The calls are those that the failing run points to, and the faults those that the test's storms allow.
 //
-// A pass stays in the list only if it raises the score of internal/finding/minimize, or TestKnownMinimumIsReached of
+// A pass stays in the list only if it raises the score of test/finding/minimize, or TestKnownMinimumIsReached of
 // package sim needs it.
 //
 // # Budget

@@ -27,7 +27,7 @@ func Fixed(steps uint64) Mix {
 
 // StormsFirst is the mix for a search that is limited by time. A storm has many faults, so it finds most
 // bugs sooner than a sweep does. A bug that the first storms have missed probably has a narrow window, so
-// from then on both get as many worlds. Package internal/finding/firstfailure compares mixes.
+// from then on both get as many worlds. Package test/finding/firstfailure compares mixes.
 func StormsFirst(storms uint64) (steps uint64) {
 	const firstStorms, stormsPerStep = 32, 4
 	early := min(storms, firstStorms)

@@ -95,7 +95,7 @@
 // Two operations on the simulator conflict if they take the same turn.Lock, so a new system call is
 // covered without further work. As an exception, reads and writes of different files are known to
 // commute ([OnlyFile]). If a schedule never ends, the search begins again with a fair scheduler,
-// which sets spinning goroutines aside (sim_spin.go). To check the reduction, internal/bugs/schedules
+// which sets spinning goroutines aside (sim_spin.go). To check the reduction, test/bugs/schedules
 // generates programs, and compares the outcomes that the search finds with those of all orders of
 // their operations.
 //

@@ -14,7 +14,7 @@ import (
 //
 // It goes by places in the program. With the same chance for each scheduling point, busy loops would
 // use up the allowance: races in code that runs once, such as a shutdown, were then found several times
-// less often. BenchmarkHolds in internal/bugs/concurrency measures the mix.
+// less often. BenchmarkHolds in test/bugs/concurrency measures the mix.
 type randomHolds struct {
 	// If focused is set, one in oneIn places gets holds, all through the world. Otherwise all places
 	// get them, less often with each visit.

@@ -42,7 +42,7 @@ func (s Strategy) String() string {
 	return fmt.Sprintf("Strategy(%d)", uint8(s))
 }
 
-// of returns the strategy of one world. BenchmarkStrategies in internal/bugs/concurrency measures
+// of returns the strategy of one world. BenchmarkStrategies in test/bugs/concurrency measures
 // the mix against its parts.
 func (s Strategy) of(seed uint64) Strategy {
 	if s != Random {

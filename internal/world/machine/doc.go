@@ -16,7 +16,7 @@
 //	goproc     processes whose threads are goroutines
 //	provision  runs a real program once, outside of any world, and keeps its files
 //
-// The programs in internal/ci/conform/system (Go) and internal/ci/conform/programs (C) print the same on
+// The programs in test/conform/system (Go) and test/conform/programs (C) print the same on
 // a node as on a real machine.
 //
 // # The path of a system call

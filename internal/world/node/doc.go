@@ -7,6 +7,6 @@
 // The package sees its world through the interface [World]. What a node runs is a [Launch]. A node of a deployment also
 // has a [Supervisor], which package container implements.
 //
-// The order of the calls in this package is part of each world's hashes. After a change, go run ./internal/exact -known
+// The order of the calls in this package is part of each world's hashes. After a change, go run -C test ./exact -known
 // says whether they have stayed the same.
 package node

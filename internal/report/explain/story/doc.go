@@ -21,5 +21,5 @@
 // fix, and it has a test with a similar run in which it must not appear.
 //
 // No event has a weight. Where there is too little room, the first and the last differences are kept.
-// Before you add a rule, show with internal/finding/sight that many failures need it.
+// Before you add a rule, show with test/finding/sight that many failures need it.
 package story

@@ -4,7 +4,7 @@
 // All state is in memory. The program keeps a journal of the requests that change something, holds each answer
 // back until the journal is durable, and repeats the journal when it starts.
 //
-// Where Amazon and MinIO differ, the program follows Amazon's documentation. The test in internal/ci/conform/s3
+// Where Amazon and MinIO differ, the program follows Amazon's documentation. The test in test/conform/s3
 // compares it with MinIO, and lists those differences.
 package main
 

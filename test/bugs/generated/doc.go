@@ -1,0 +1,14 @@
+// Package generated tests workload.Serial on generated services whose correctness is known from how they are built.
+//
+// A seed gives a design: one or two write requests, perhaps an outbox with workers, a periodic job and unrelated
+// background writes, and the formats of ids, times and errors. The service with that design must pass without any
+// entry in Serial.Ignore. The same service with one planted flaw must fail with a property that fits the flaw.
+//
+// By default the test runs a fixed sample of seeds. This command runs the 100 seeds from 1000 on, and prints a line
+// for each:
+//
+//	terrella test ./test/bugs/generated -v -timeout=0 -sim.shrinktime=0 -sim.dir=none -services=100 -first=1000
+//
+// To resume such a run or to repeat one service, give its seed as -first. A change to how designs are drawn, or to the
+// list of flaws, gives each seed another service.
+package generated

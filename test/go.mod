@@ -1,0 +1,16 @@
+module github.com/terrella-go/terrella/test
+
+go 1.25.0
+
+require (
+	github.com/terrella-go/terrella v0.0.0
+	pgregory.net/rapid v1.3.0
+)
+
+require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	golang.org/x/exp v0.0.0-20250620022241-b7579e27df2b // indirect
+	golang.org/x/text v0.3.8 // indirect
+)
+
+replace github.com/terrella-go/terrella => ..
