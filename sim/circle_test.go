@@ -143,7 +143,8 @@ func TestMutexThatNobodyUnlocksIsADeadlock(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, text := failureOf(t, test.config, func(w *sim.World) { lockTwice(w); test.then() })
-			wantAll(t, text, "deadlock: some goroutines are waiting for each other's locks", "waits for a lock that it holds itself")
+			wantAll(t, text, "deadlock: some goroutines are waiting for each other's locks",
+				"waits for a lock that it holds itself")
 		})
 	}
 }

@@ -130,7 +130,8 @@ func TestFreshProcessesAddToCoverage(t *testing.T) {
 		t.Skip("long: it compiles the simulator twice more, with coverage")
 	}
 	cover := func(env []string) string {
-		out, _ := goTest(t, env, "-cover", "-coverpkg=github.com/terrella-go/terrella/internal/world/trace", "-sim.runs=2", "-run=^TestFreshPass$")
+		out, _ := goTest(t, env, "-cover", "-coverpkg=github.com/terrella-go/terrella/internal/world/trace",
+			"-sim.runs=2", "-run=^TestFreshPass$")
 		return regexp.MustCompile(`coverage: [1-9][0-9.]*% of`).FindString(out)
 	}
 	if here, fresh := cover(nil), cover(freshly); here == "" || here != fresh {

@@ -158,7 +158,8 @@ func TestWorldsThatCheckNothing(t *testing.T) {
 			neverListens(w)
 			asksFor("http://api/", false)(w)
 		}, ""},
-		"a node that never listens":  {postsInStorm("http://api/orders", neverListens), "no connection: .*api:80, but no node"},
+		"a node that never listens": {postsInStorm("http://api/orders", neverListens),
+			"no connection: .*api:80, but no node"},
 		"a client with a wrong path": {postsInStorm("http://api/order", servesOrders), "never accepted: .* 404"},
 		"a client that speaks TLS":   {postsInStorm("https://api:80/orders", servesOrders), "never accepted: .* 400"},
 		"a client that is served":    {postsInStorm("http://api/orders", servesOrders), ""},
@@ -173,10 +174,12 @@ func TestWorldsThatCheckNothing(t *testing.T) {
 		"a read that finds nothing": {sendsRequests("POST /orders", "GET /orders/$value"), ""},
 		"a write that is refused":   {sendsRequests("POST /orders", "POST /refunds"), ""},
 
-		"no write succeeds":                       {writesInSomeWorlds(0), `never succeeded: the operation "write" .*: no leader`},
-		"no write of a model of its own succeeds": {addsInSomeWorlds(0), `never succeeded: .*"write of any kind" .*: no leader`},
-		"some writes of that model succeed":       {addsInSomeWorlds(2), ""},
-		"some writes succeed":                     {writesInSomeWorlds(2), ""},
+		"no write succeeds": {writesInSomeWorlds(0),
+			`never succeeded: the operation "write" .*: no leader`},
+		"no write of a model of its own succeeds": {addsInSomeWorlds(0),
+			`never succeeded: .*"write of any kind" .*: no leader`},
+		"some writes of that model succeed": {addsInSomeWorlds(2), ""},
+		"some writes succeed":               {writesInSomeWorlds(2), ""},
 
 		"a storm without time": {stormFor(0), "no fault: "},
 		"a storm":              {stormFor(time.Minute), ""},
@@ -208,7 +211,8 @@ func TestSometimesThatIsNeverTrueIsNamed(t *testing.T) {
 		return
 	}
 	out, passed := inOther(t, "test")
-	if !passed || !strings.Contains(out, `"time runs backwards" was never true`) || strings.Contains(out, "the seed is even") {
+	if !passed || !strings.Contains(out, `"time runs backwards" was never true`) || strings.Contains(out,
+		"the seed is even") {
 		t.Errorf("passed is %v, after:\n%s", passed, out)
 	}
 }

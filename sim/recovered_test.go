@@ -69,7 +69,8 @@ func TestRecoveredPanics(t *testing.T) {
 		"package http recovers":         {handler: mistake, expect: "nil pointer"},
 		"a handler recovers in silence": {handler: func() { silently(mistake) }, expect: "nil pointer"},
 		"a worker recovers":             {worker: func() { recovering(mistake) }, expect: "nil pointer"},
-		"a worker writes to no map":     {worker: func() { silently(func() { map[int]map[int]int{}[1][2]++ }) }, expect: "nil map"},
+		"a worker writes to no map": {worker: func() { silently(func() { map[int]map[int]int{}[1][2]++ }) },
+			expect: "nil map"},
 		"a library recovers for it": {worker: func() {
 			page := template.New("").Funcs(template.FuncMap{"total": func() int { return missing.total }})
 			template.Must(page.Parse("{{total}}")).Execute(new(strings.Builder), nil)
@@ -78,8 +79,10 @@ func TestRecoveredPanics(t *testing.T) {
 		"a handler sends on a closed channel": {handler: func() { closed() <- 1 }, expect: "closed channel"},
 		"a handler prints a nil field":        {handler: func() { log.Print(&order{}) }, expect: "nil pointer"},
 		"a handler misuses a WaitGroup":       {handler: func() { new(sync.WaitGroup).Done() }, expect: "negative WaitGroup"},
-		"a handler logs and panics":           {handler: func() { log.Panic("no database") }, expect: "no database", needsOption: true},
-		"middleware recovers from a panic":    {handler: func() { recovering(givesUp) }, expect: "no database", needsOption: true},
+		"a handler logs and panics": {handler: func() { log.Panic("no database") }, expect: "no database",
+			needsOption: true},
+		"middleware recovers from a panic": {handler: func() { recovering(givesUp) }, expect: "no database",
+			needsOption: true},
 
 		"a worker unwinds":               {worker: func() { recovering(givesUp) }},
 		"a handler aborts":               {handler: func() { recovering(func() { panic(http.ErrAbortHandler) }) }},

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,7 +97,7 @@ func TestSignatureLeavesOutOnlyData(t *testing.T) {
 		"other deadlocks": {func(*sim.World) { select {} }, receiveForEver, false},
 	} {
 		a, b := failureOfWorld(t, c.a).Signature, failureOfWorld(t, c.b).Signature
-		if (a == b) != c.same {
+		if slices.Equal(a, b) != c.same {
 			t.Errorf("%s: the signatures are %q and %q; want them equal: %v", what, a, b, c.same)
 		}
 	}

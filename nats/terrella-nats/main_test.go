@@ -113,7 +113,8 @@ example/a TestA: seed 0x0: one value
 	if !ok {
 		t.Fatalf("the report is\n%s\nwant\n%s", &out, want)
 	}
-	if got, err := migrate.ReadFailure(filepath.Join(dir, "out", strings.TrimSpace(fetched))); err != nil || got.Property != "one value" {
+	path := filepath.Join(dir, "out", strings.TrimSpace(fetched))
+	if got, err := migrate.ReadFailure(path); err != nil || got.Property != "one value" {
 		t.Errorf("%q holds %+v, %v", fetched, got, err)
 	}
 }

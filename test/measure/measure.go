@@ -16,8 +16,8 @@ import (
 	"syscall"
 )
 
-// Main runs a command in the root of the repository, until it ends or is interrupted. If it fails, Main prints the error
-// and exits with code 1.
+// Main runs a command in the root of the repository, until it ends or is interrupted. If it fails, Main prints the
+// error and exits with code 1.
 func Main(name string, run func(context.Context) error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := GoToRoot()

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-var withDocker = flag.Bool("docker", false, "try the container with an engine that the test starts, which needs root on Debian 12")
+var withDocker = flag.Bool("docker", false,
+	"try the container with an engine that the test starts, which needs root on Debian 12")
 
 // An engine is a Docker daemon that a test has started from Debian's packages, none of which gets installed.
 type engine struct {

@@ -91,10 +91,11 @@ func checkOrder() error {
 
 func (how *order) check(second buildRecord) error {
 	for _, flag := range how.Built.Flags {
+		wanted := flag
 		if strings.HasPrefix(flag, "-tags=") {
-			flag = how.Built.tagsWithEngine()
+			wanted = how.Built.tagsWithEngine()
 		}
-		if !slices.Contains(second.Flags, flag) {
+		if !slices.Contains(second.Flags, wanted) {
 			return fmt.Errorf("this test was built with %q, and its build in the container lacks that flag; "+
 				"use terrella test, which passes all arguments on", flag)
 		}

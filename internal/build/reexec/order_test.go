@@ -10,11 +10,11 @@ import (
 
 func TestLostFlagIsRefused(t *testing.T) {
 	how := order{Built: buildRecord{Flags: []string{"-race=true", "-tags=a,b"}}}
-	if err := how.check(how.Built); err != nil {
+	if err := how.check(buildRecord{Flags: []string{"-race=true", "-tags=a,b,terrella_engine"}}); err != nil {
 		t.Error(err)
 	}
-	err := how.check(buildRecord{Flags: []string{"-race=true", "-tags=a"}})
-	if !strings.Contains(fmt.Sprint(err), "-tags=a,b") {
+	err := how.check(buildRecord{Flags: []string{"-race=true", "-tags=a,terrella_engine"}})
+	if !strings.Contains(fmt.Sprint(err), `"-tags=a,b"`) {
 		t.Errorf("a lost tag gives %v", err)
 	}
 }

@@ -103,7 +103,7 @@ func versionsOfSys() []string {
 func reachedBySys(t *testing.T, version string) (names []string) {
 	const path = "golang.org/x/sys"
 	cmd := exec.Command("go", "mod", "download", "-json", path+version)
-	cmd.Dir = "../../ci/conform/system"
+	cmd.Dir = "../../../test/conform/system"
 	out, err := cmd.Output()
 	var module struct{ Dir string }
 	if err != nil || json.Unmarshal(out, &module) != nil {

@@ -252,7 +252,8 @@ var edits = slices.Concat([]edit{
 
 	// A panic that nobody recovers from, and a fatal error, are the world's to report.
 	{file: "runtime/panic.go", decl: "gopanic", op: before, anchor: "preprintpanics(&p)\n", text: "simPanicked(p.arg); "},
-	{file: "runtime/panic.go", decl: "(*_panic).nextDefer", op: before, anchor: "mcall(recovery)", text: "simRecovered(p); "},
+	{file: "runtime/panic.go", decl: "(*_panic).nextDefer", op: before, anchor: "mcall(recovery)",
+		text: "simRecovered(p); "},
 	{file: "fmt/print.go", decl: "(*pp).catchPanic", op: before, anchor: "oldFlags :=", text: "simPrintsPanic(); "},
 	{file: "runtime/panic.go", decl: "fatal", op: atEntry, text: "simFatal(s)"},
 	{file: "runtime/panic.go", decl: "throw", op: atEntry, text: "if simCanFail() { simFatal(s) }"},

@@ -28,7 +28,8 @@ const (
 
 // tested are the packages whose tests the machine gets, by their modules.
 var tested = map[string][]string{
-	".":    {"./internal/world/machine/native/stub", "./internal/world/engine", "./sim", "./sim/services/internal/selfcheck"},
+	".": {"./internal/world/machine/native/stub", "./internal/world/engine", "./sim",
+		"./sim/services/internal/selfcheck"},
 	"test": {"../" + conformance, "../" + snapshots},
 }
 

@@ -54,21 +54,25 @@ var doors = []struct{ why, functions string }{
 			"internal/base/github.AppendSummary internal/search/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables sim/compose.reading.resolved cmd/terrella/internal/planner.sources.read cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/search/runner.Runner.readSaved internal/base/project.Locate"},
-	{"it reads the sources of the tests that are run", "internal/world/engine.copyFolder cmd/terrella/internal/self.Command " +
+	{"it reads the sources of the tests that are run", "internal/world/engine.copyFolder " +
+		"cmd/terrella/internal/self.Command " +
 		"internal/search/runner/catalogue.cataloguer.folder internal/search/runner.Runner.renamed " +
 		"internal/search/runner/changed.parsePackage"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
 		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/search/campaign.Package.Build internal/search/campaign.removeAll " +
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
 		"cmd/terrella/internal/firsttest.stackTest.probe internal/search/runner/pipeline.Discard internal/search/runner.New " +
-		"internal/world/engine.references.share internal/world/engine.references.forget internal/search/worker.Server.input internal/search/worker.Leave internal/search/worker.ReadJournal " +
+		"internal/world/engine.references.share internal/world/engine.references.forget " +
+		"internal/search/worker.Server.input internal/search/worker.Leave internal/search/worker.ReadJournal " +
 		"internal/search/worker.confine internal/search/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/search/campaign.store internal/search/campaign/flaky.Worker.keep internal/failure/findings.Set.Collect nats/internal/fleet.Fleet.Fetch nats/internal/fleet.StartServer"},
 	{"it removes the temporary directory that it has made", "cmd/terrella/internal/fuzz.racesVerb.main"},
 	{"it limits what it reads, and gives all of that back to the handler", "internal/serial/overlap.peekBody"},
-	{"it is the folder that the process was in", "internal/search/runner.surroundings.restore internal/world/engine.testConfig.testExisting"},
+	{"it is the folder that the process was in", "internal/search/runner.surroundings.restore " +
+		"internal/world/engine.testConfig.testExisting"},
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.libraryFiles cmd/terrella/internal/self"},
-	{"it reads the programs that are installed", "internal/base/installed internal/world/machine/hostfs internal/world/engine.hashOf"},
+	{"it reads the programs that are installed", "internal/base/installed internal/world/machine/hostfs " +
+		"internal/world/engine.hashOf"},
 	{"its files are in a folder of the cache that internal/base/cache checks", "internal/world/machine/provision"},
 	{"it keeps images in the cache, under numbers and digests instead of their own names",
 		"internal/build/images disk.inode.readOrigin"},

@@ -184,7 +184,8 @@ var rules = []rule{
 		"it is given a pool, and writes no report"},
 	{"internal/search/trial", "base/shell base/source faults kernel plan runner/options search/pool report " +
 		"runner/variations explain/story samebug search/sweep trace results worker", "it is given a function that runs worlds"},
-	{"internal/search/runner/accept", "base/shell migrate plan runner/options samebug search/pool", "it reads files, and runs no world"},
+	{"internal/search/runner/accept", "base/shell faults migrate plan results runner/options samebug search/pool worker",
+		"it reads files, and runs a world only through the function that it is given"},
 	{"internal/search/runner/pipeline", "base/outside base/source decode/traffic explain/... faults migrate plan reexec runner/accept " +
 		"runner/cause runner/options report search/shrink search/trial runner/variations " +
 		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
@@ -205,8 +206,8 @@ var rules = []rule{
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
 		"sim/services/internal/tools requests serial/state",
 		"servers start as a test could, and don't know each other"},
-	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults hooks " +
-		"kernel reexec reexec/link sim stackplan control docker image " +
+	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults " +
+		"hooks kernel reexec reexec/link sim stackplan control docker image " +
 		"mail serial/overlap stack sim/services results worker",
 		"it starts what the reader has described"},
 	{"internal/stack/docker", "api disk hooks kernel kernel/turn net sim control image " +
@@ -214,10 +215,12 @@ var rules = []rule{
 	{"sim/workload", "base/source base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
 		"requests sim control probe serial/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
-	{"internal/serial/scenario", "api base/source faults kernel plan serial serial/compare serial/state serial/suite sim control trace results",
+	{"internal/serial/scenario", "api base/source faults kernel plan serial serial/compare serial/state " +
+		"serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
-	{"internal/serial/overlap", "api base/outside base/secrets base/shell base/source faults hooks/site kernel serial serial/compare serial/state serial/suite " +
-		"sim control serial/scenario", "it gives package scenario the requests of an existing test"},
+	{"internal/serial/overlap", "api base/outside base/secrets base/shell base/source faults hooks/site kernel " +
+		"serial serial/compare serial/state serial/suite sim control serial/scenario",
+		"it gives package scenario the requests of an existing test"},
 	{"internal/setup/probe", "api explore base/outside base/wholefile kernel/turn requests serial/state sim control " +
 		"serial/scenario", "it gives package explore its worlds"},
 	{"internal/stack/mail", "base/outside kernel kernel/turn serial/state", "it speaks SMTP, on whichever node"},
@@ -248,7 +251,7 @@ var rules = []rule{
 		"it is linked into the tests of others"},
 
 	{"internal/failure/findings", "base/github base/outside base/shell base/source base/stored base/wholefile cover " +
-		"faults migrate plan samebug worker",
+		"faults migrate plan results samebug worker",
 		"it orders what was found, whoever ran it"},
 	{"internal/search/campaign/shard", "", "it only counts"},
 	{"internal/search/campaign", "base/cache base/golist base/outside base/prng base/secrets base/source base/subprocess " +

@@ -115,7 +115,8 @@ func TestFindingGrowsAndKeepsItsComments(t *testing.T) {
 
 func TestOnlyWhatWasSoughtIsDropped(t *testing.T) {
 	f, text := sample(t)
-	if dropped := f.Drop(f.Clone(), nil, func(plan.Anomaly) bool { return false }); dropped != nil || string(f.Encode()) != text {
+	sought := func(plan.Anomaly) bool { return false }
+	if dropped := f.Drop(f.Clone(), nil, sought); dropped != nil || string(f.Encode()) != text {
 		t.Errorf("dropped %v", dropped)
 	}
 	dropped := f.Drop(f.Clone(), []plan.Anomaly{trip("cars")}, func(plan.Anomaly) bool { return true })

@@ -11,7 +11,8 @@ func TestCampaignsAtOnceAddUpAndALaterOneReplacesThem(t *testing.T) {
 	dir := t.TempDir()
 	finish := func(f SummaryFile, seeds, want int) {
 		t.Helper()
-		own := &Summary{Ran: []Ran{{Package: "p", Test: "TestA", Seeds: seeds}}, Counted: []Counted{{Key: "k", Failures: seeds}}}
+		own := &Summary{Ran: []Ran{{Package: "p", Test: "TestA", Seeds: seeds}},
+			Counted: []Counted{{Key: "k", Failures: seeds}}}
 		own.Held = []string{strconv.Itoa(seeds)}
 		if err := f.Write(own); err != nil {
 			t.Fatal(err)

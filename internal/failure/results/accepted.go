@@ -23,8 +23,8 @@ type Accepted struct {
 	Moved *plan.Cause `json:"moved,omitempty"`
 }
 
-// IsJudged reports whether the kind is a file that the search compares failures with, and not the world. Only minimizing
-// may tell whether a failure is of that kind.
+// IsJudged reports whether the kind is a file that the search compares failures with, and not the world. Only
+// minimizing may tell whether a failure is of that kind.
 func (a Accepted) IsJudged() bool { return a.File && !a.Finding }
 
 // Passed reports whether a world came to its end without a failure, apart from accepted ones.

@@ -59,9 +59,10 @@ func TestServiceThatNeverServes(t *testing.T) {
 		usually, once Service
 		want          Reason
 	}{
-		"it is always stuck":       {Service{Stuck: true}, Service{Stuck: true}, StackNotUp},
-		"it is up in one world":    {Service{Stuck: true}, Service{}, ""},
-		"a server exits at once":   {Service{Exited: true, Closed: []int{80}}, Service{Exited: true, Closed: []int{80}}, StackNotUp},
+		"it is always stuck":    {Service{Stuck: true}, Service{Stuck: true}, StackNotUp},
+		"it is up in one world": {Service{Stuck: true}, Service{}, ""},
+		"a server exits at once": {Service{Exited: true, Closed: []int{80}},
+			Service{Exited: true, Closed: []int{80}}, StackNotUp},
 		"a job exits":              {Service{Exited: true}, Service{Exited: true}, ""},
 		"a second port stays shut": {Service{Closed: []int{9090}}, Service{Closed: []int{9090}}, ""},
 	} {

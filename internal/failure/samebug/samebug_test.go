@@ -146,11 +146,14 @@ func TestGroups(t *testing.T) {
 	}{
 		"two windows":              {[]*results.Failure{failure(), failure(pay)}, [][]int{{0}, {1}}},
 		"two checks of one window": {[]*results.Failure{failure(), failure(says("the queue is empty"))}, [][]int{{0, 1}}},
-		"two inexact windows":      {[]*results.Failure{failure(inexact), failure(at("ack/pay poll"), inexact)}, [][]int{{0}, {1}}},
-		"one panic":                {[]*results.Failure{failure(panics), failure(panics, pay)}, [][]int{{0, 1}}},
-		"a vague one between":      {[]*results.Failure{failure(at("read"), inexact), failure(), failure(pay)}, [][]int{{0, 1}, {2}}},
-		"an old one between":       {[]*results.Failure{failure(released), failure(), failure(at("ack/pay"))}, [][]int{{0, 1}, {2}}},
-		"two of an old bucket":     {[]*results.Failure{failure(released), failure(pay, released)}, [][]int{{0, 1}}},
+		"two inexact windows": {[]*results.Failure{failure(inexact), failure(at("ack/pay poll"), inexact)},
+			[][]int{{0}, {1}}},
+		"one panic": {[]*results.Failure{failure(panics), failure(panics, pay)}, [][]int{{0, 1}}},
+		"a vague one between": {[]*results.Failure{failure(at("read"), inexact), failure(), failure(pay)},
+			[][]int{{0, 1}, {2}}},
+		"an old one between": {[]*results.Failure{failure(released), failure(), failure(at("ack/pay"))},
+			[][]int{{0, 1}, {2}}},
+		"two of an old bucket": {[]*results.Failure{failure(released), failure(pay, released)}, [][]int{{0, 1}}},
 	} {
 		if diff := cmp.Diff(c.want, Group(c.all)); diff != "" {
 			t.Errorf("%s: (-want +got)\n%s", what, diff)

@@ -128,7 +128,8 @@ type target struct {
 	swept   uint64 // worlds of these
 
 	branchDiffered atomic.Bool // in any worker, so that none takes snapshots any more
-	unconfirmed    []*world    // the worlds that have passed only from a snapshot, with no more than their cases and numbers
+	// the worlds that have passed only from a snapshot, with no more than their cases and numbers
+	unconfirmed []*world
 
 	accepted results.AcceptedCounts
 	excused  results.Excused

@@ -39,8 +39,8 @@ func (c *Campaign) sweep(ctx context.Context, t *target, p *worker.Process, seed
 	return append(all, c.recheck(t, all, run)...), w.Release(p)
 }
 
-// recheck notes which of some new worlds have passed only from a snapshot. Once a snapshot has turned out wrong, it runs
-// all such worlds again from the start, and returns the ones that fail. Run returns nil when the time is over.
+// recheck notes which of some new worlds have passed only from a snapshot. Once a snapshot has turned out wrong, it
+// runs all such worlds again from the start, and returns the ones that fail. Run returns nil when the time is over.
 func (c *Campaign) recheck(t *target, latest []*world, run func(pool.Task) *pool.Outcome) (failing []*world) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -39,6 +39,8 @@ func (w *World) Accept(name, reason string) {
 
 // acceptance is what a world knows of accepted failures.
 type acceptance struct {
+	w *World
+
 	kinds    []results.Accepted
 	wanted   *results.Failure // see program.Want
 	noFiles  bool             // see worker.Options.Unaccept
@@ -85,23 +87,24 @@ func (a *acceptance) takeByName(f *failure) bool {
 }
 
 // accepts reports whether a failure that occurs now is accepted. None is after one that was not.
-func (w *World) accepts(f *failure) bool {
+func (a *acceptance) accepts(f *failure) bool {
+	w := a.w
 	nodes := len(w.nodes.All())
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.failure != nil || !w.accepted.take(f) {
+	if w.failure != nil || !a.take(f) {
 		return false
 	}
-	w.accepted.others = nodes > 0 || kernel.Group(0).Size() > 1
+	a.others = nodes > 0 || kernel.Group(0).Size() > 1
 	return true
 }
 
 // dropAccepted takes the accepted errors out of a failure that joins several, each on lines of its
 // own, unless all of them are accepted. Otherwise the first line would decide for all.
-func (w *World) dropAccepted(f *failure) {
-	w.mu.Lock()
-	accepts := w.accepted.kinds != nil && w.failure == nil
-	w.mu.Unlock()
+func (a *acceptance) dropAccepted(f *failure) {
+	a.w.mu.Lock()
+	accepts := a.kinds != nil && a.w.failure == nil
+	a.w.mu.Unlock()
 	if !accepts {
 		return
 	}
@@ -123,7 +126,7 @@ func (w *World) dropAccepted(f *failure) {
 		for i, err := range errs {
 			one := *f
 			one.Message, one.problem = before+texts[i], problemIn(err)
-			if !w.accepts(&one) {
+			if !a.accepts(&one) {
 				left, lines = append(left, err), append(lines, texts[i])
 			}
 		}
@@ -134,22 +137,23 @@ func (w *World) dropAccepted(f *failure) {
 }
 
 // noteAcceptedHere notes that the user's code has met an accepted failure at the current line.
-func (w *World) noteAcceptedHere() {
-	here := w.placesAfterAccepted()
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (a *acceptance) noteAcceptedHere() {
+	here := a.placesAfterAccepted()
+	a.w.mu.Lock()
+	defer a.w.mu.Unlock()
 	for _, at := range here {
-		if !slices.Contains(w.accepted.places, at) {
-			w.accepted.places = append(w.accepted.places, at)
+		if !slices.Contains(a.places, at) {
+			a.places = append(a.places, at)
 		}
 	}
 }
 
 // placesAfterAccepted returns the current line of the user's code, and the line that has called its
 // helpers. It returns nil unless a failure has been accepted.
-func (w *World) placesAfterAccepted() (here []plan.Site) {
+func (a *acceptance) placesAfterAccepted() (here []plan.Site) {
+	w := a.w
 	w.mu.Lock()
-	occurred := w.accepted.occurred
+	occurred := a.occurred
 	w.mu.Unlock()
 	if !occurred || current() != w {
 		return nil
@@ -164,18 +168,18 @@ func (w *World) placesAfterAccepted() (here []plan.Site) {
 
 // repeatsFailure reports whether a call of Fail or FailNow adds nothing to what the world knows. After
 // an accepted failure, that is so only on its line and the next. Any other call is another check.
-func (w *World) repeatsFailure() bool {
-	here := w.placesAfterAccepted()
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (a *acceptance) repeatsFailure() bool {
+	here := a.placesAfterAccepted()
+	a.w.mu.Lock()
+	defer a.w.mu.Unlock()
 	for _, at := range here {
-		for _, was := range w.accepted.places {
+		for _, was := range a.places {
 			if at.File == was.File && (at.Line == was.Line || at.Line == was.Line+1) {
 				return true
 			}
 		}
 	}
-	return w.failure != nil
+	return a.w.failure != nil
 }
 
 // failsTest reports whether the world has a failure that is not accepted.

@@ -77,7 +77,7 @@ func helperCalls(t *testing.T) (calls []uintptr) {
 // failCheck records a failure that a test reports by Error or the like. If it did so on a T, unmarked is
 // the first caller that package testing does not know as a helper. The message was made of the arguments.
 func (w *World) failCheck(message string, unmarked *runtime.Frame, args ...any) {
-	w.notePrinted(args...)
+	w.masking.notePrinted(args...)
 	f := &failure{Failure: results.Failure{Message: unlabelled(message), Misuse: isMisuse(args)}, args: args}
 	kernel.Unmarked(0, func() {
 		f.Site, f.asserted = place.OfCheck(unmarked, w.helperNames())

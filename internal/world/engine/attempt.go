@@ -71,6 +71,7 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	p.share()
 
 	w := newWorld(config, config.caseOfWorld(c), p.t, keptEvents(h.Options))
+	scenario.w = w
 	w.serial, w.suite.seed = scenario, scheduleSeed(c)
 	w.breakAt = h.breakAt
 	w.unwanted = h.Stop
@@ -108,25 +109,25 @@ func keptEvents(h worker.Options) int {
 
 // observe has a new world take the notes that the options ask for. None of them changes the run.
 func (w *World) observe(h worker.Options) {
-	in := w.injector
+	sv := &w.injector.Surveyor
 	w.checksInput = h.Check
-	in.Meet = h.RecordTriggers
+	w.injector.Meet = h.RecordTriggers
 	if h.RecordTriggers && h.Record {
-		in.NoteCalls()
+		sv.NoteCalls()
 	}
 	if h.ListCallSites != nil && w.config.suite != nil {
-		in.SurveyCalls()
+		sv.SurveyCalls()
 	} else if h.ListCallSites != nil {
-		in.SurveyForSweep(w.config.Strategy != kernel.FIFO)
+		sv.SurveyForSweep(w.config.Strategy != kernel.FIFO)
 	}
 	if h.ListSleeps {
-		in.SurveySleeps()
+		sv.SurveySleeps()
 	}
 	if h.Window != "" || h.Hits != "" {
-		in.Survey()
+		sv.Survey()
 	}
 	if plansSweep(h) {
-		in.FollowBranches(&coverage.Branches)
+		sv.FollowBranches(&coverage.Branches)
 	}
 	if h.Steps != nil {
 		w.compared = record.NewComparison(w.nodes)
@@ -156,7 +157,7 @@ func (p *program) kernelConfig(o *outcome, h how) kernel.Config {
 		MaxReal:     p.config.MaxReal,
 		MaxMemory:   p.config.MaxMemory,
 		OnPanic:     w.panicked,
-		OnRecover:   w.judgeRecovery,
+		OnRecover:   w.recoveries.judgeRecovery,
 		Value:       w,
 		Sample:      o.meter.sampler(),
 		Record:      h.Steps,
@@ -214,14 +215,14 @@ func (p *program) runTestFunction(o *outcome, args []string, steered bool) {
 	}
 	o.returned = w.guard("the test's function", func() {
 		p.fn(w)
-		w.yieldToAftermath()
+		w.idle.yieldToAftermath()
 		w.finishServices()
 		w.finishTest()
 	})
 	w.mu.Lock()
 	w.completed = o.returned
 	w.mu.Unlock()
-	w.holdInvariants()
+	w.idle.holdInvariants()
 	w.recorder.NoteEnd()
 	if !p.config.AllowLeaks {
 		w.refuseLeaks()
@@ -230,7 +231,7 @@ func (p *program) runTestFunction(o *outcome, args []string, steered bool) {
 		w.awaitCircle(steered)
 	}
 	if o.returned && !w.failsTest() {
-		w.awaitLogs()
+		w.databases.awaitLogs()
 	}
 }
 
@@ -265,7 +266,7 @@ func (p *program) conclude(o *outcome, h how, schedule *kernel.Schedule) retry {
 	} else if !cut || o.result.Outcome != kernel.TimeLimit {
 		p.judgeEnd(o)
 	}
-	if w.leaveOutUnfitPair() || w.overtaxesTest(o.failure) {
+	if w.serial.leaveOutUnfitPair() || w.serial.overtaxesTest(o.failure) {
 		o.failure = nil
 	}
 	if w.serial.standsIn && h.maxSteps == 0 {

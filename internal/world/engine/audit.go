@@ -27,8 +27,8 @@ func (c worldControl) Audit(a control.Audit) {
 
 // awaitLogs is called when a world has passed. It gives the databases with invariants time to write
 // their last commits, while all other nodes are paused.
-func (w *World) awaitLogs() {
-	d := &w.databases
+func (d *databases) awaitLogs() {
+	w := d.w
 	var delay time.Duration
 	for _, a := range d.audited() {
 		kernel.Unmarked(0, func() { delay = max(delay, a.LogDelay()) })
@@ -55,7 +55,7 @@ func (w *World) awaitLogs() {
 		return
 	}
 	// A fault may have kept a server from writing.
-	w.beginAftermath()
+	w.idle.beginAftermath()
 	w.injector.Heal()
 	for _, n := range paused {
 		n.Revive()
@@ -100,7 +100,7 @@ func (p *program) audit(o *outcome) (again bool) {
 			if b.Data != nil {
 				ofCommits = append(ofCommits, b)
 			}
-			return w.wouldAccept(failureOf(b))
+			return w.accepted.wouldAccept(failureOf(b))
 		})
 	}
 	if ofCommits != nil && !d.isRerun {
@@ -132,10 +132,10 @@ func (o *outcome) ending() control.Ending {
 }
 
 // wouldAccept reports whether the test accepts a failure, without counting it.
-func (w *World) wouldAccept(f *failure) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	trial := w.accepted
+func (a *acceptance) wouldAccept(f *failure) bool {
+	a.w.mu.Lock()
+	defer a.w.mu.Unlock()
+	trial := a.w.accepted
 	trial.kinds = slices.Clone(trial.kinds)
 	return trial.take(f)
 }
@@ -150,8 +150,7 @@ func failureOf(b *control.Breach) *failure {
 
 // endAtBreach ends the world if a node writes the commit of a known breach. The world goes on after
 // a breach that the test accepts, so that it can still fail in another way.
-func (w *World) endAtBreach(node string, data []byte, off int64) {
-	d := &w.databases
+func (d *databases) endAtBreach(node string, data []byte, off int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for i, b := range d.awaited {
@@ -164,11 +163,11 @@ func (w *World) endAtBreach(node string, data []byte, off int64) {
 		}
 		d.awaited[i] = nil
 		f := failureOf(b)
-		kernel.Unmarked(0, func() { d.came = !w.wouldAccept(f) })
+		kernel.Unmarked(0, func() { d.came = !d.w.accepted.wouldAccept(f) })
 		if d.came {
 			f.Node, f.problem.Server = node, node
-			w.nodes.Go("breach", func() {
-				w.failWith(f)
+			d.w.nodes.Go("breach", func() {
+				d.w.failWith(f)
 				kernel.Stop()
 			})
 		}

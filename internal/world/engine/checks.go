@@ -52,7 +52,7 @@ func check(kind props.Kind, name string, holds bool, details []any) {
 	}
 	if len(details) > 0 {
 		message += ":" + detailText(details)
-		w.noteDetails(details)
+		w.masking.noteDetails(details)
 	}
 	w.fail(name, message, nil)
 	w.endAtFailure()

@@ -39,7 +39,7 @@ func (c cluster) Go(key prng.Key, f func()) { c.nodes.System.Go(key, f) }
 
 func (c cluster) Fail(err error) { c.misused("%v", err) }
 
-func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
+func (c cluster) WhenIdle(f func()) { c.idle.whenIdle(f) }
 
 func (c cluster) PacketsSent() map[string]int64 { return hooks.OfNetwork(c.nodes.Net).PacketsSent() }
 
@@ -98,7 +98,7 @@ func (c cluster) Collect(machine string) { c.nodes.Named(machine).Collect() }
 func (c cluster) CanErr(machine, kind string) bool {
 	n := c.nodes.Named(machine)
 	if f := (faults.Fault{Kind: kind}); f.IsOfAPI() {
-		return n != nil && c.storageOf(n).API != nil
+		return n != nil && c.stores.storageOf(n).API != nil
 	}
 	return container.Of(n).CarriesOut(kind)
 }
@@ -106,7 +106,7 @@ func (c cluster) CanErr(machine, kind string) bool {
 func (c cluster) Err(machine, kind string, amount int64) (end func()) {
 	n := c.nodes.Named(machine)
 	if f := (faults.Fault{Kind: kind}); f.IsOfAPI() && c.CanErr(machine, kind) {
-		return c.storageOf(n).API.BeginFault(kind, int(amount))
+		return c.stores.storageOf(n).API.BeginFault(kind, int(amount))
 	}
 	return container.Of(n).BeginFault(kind, amount)
 }

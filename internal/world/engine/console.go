@@ -102,8 +102,8 @@ func (s *session) open(w *World) error {
 		s.console, s.dir = c.Console, c.WorkingDir()
 	}
 	s.Command = cmp.Or(s.Command, s.console.Client, "sh")
-	w.addSettings(s.console.Env...)
-	s.secrets = w.secrets()
+	w.masking.addSettings(s.console.Env...)
+	s.secrets = w.masking.secrets()
 	s.news.Began = &worker.ExecBegan{Command: s.secrets.Mask(s.Command), At: at, Faults: inForce}
 	s.tell()
 	return nil

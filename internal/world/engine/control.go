@@ -74,7 +74,7 @@ func (c worldControl) Trust(certificate []byte) {
 	}
 }
 
-func (c worldControl) AddSettings(settings ...string) { c.w.addSettings(settings...) }
+func (c worldControl) AddSettings(settings ...string) { c.w.masking.addSettings(settings...) }
 
 func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[name] }
 

@@ -17,6 +17,8 @@ import (
 
 // databases are what a world knows of its servers beyond their nodes.
 type databases struct {
+	w *World
+
 	mu         turn.Lock
 	replicated []control.Replicated
 	audits     []control.Audit
@@ -66,25 +68,25 @@ func (d *databases) watching() []control.Watcher {
 }
 
 // noteWrite is the hooks.DiskConfig.Writes of the world's disks.
-func (w *World) noteWrite(node, file string, data []byte, off int64) {
-	w.stores.noteDatabase(node, file, data, off)
-	for _, watcher := range w.databases.watching() {
+func (d *databases) noteWrite(node, file string, data []byte, off int64) {
+	d.w.stores.noteDatabase(node, file, data, off)
+	for _, watcher := range d.watching() {
 		if watcher.Writes != nil {
 			kernel.Unmarked(0, func() { watcher.Writes(node, file, data, off) })
 		}
 	}
-	if w.databases.isRerun {
-		w.endAtBreach(node, data, off)
+	if d.isRerun {
+		d.endAtBreach(node, data, off)
 	}
 }
 
 // noteResponse tells the watchers of a call if it sends a response.
-func (w *World) noteResponse(c *site.Call) {
+func (d *databases) noteResponse(c *site.Call) {
 	if c.Kind != site.Answer {
 		return
 	}
-	for _, watcher := range w.databases.watching() {
-		if n := w.nodes.Current(); n != nil && watcher.Responds != nil {
+	for _, watcher := range d.watching() {
+		if n := d.w.nodes.Current(); n != nil && watcher.Responds != nil {
 			head := c.Head // a copy, so that only worlds with a watcher allocate
 			kernel.Unmarked(0, func() { watcher.Responds(n.Name, head[:min(c.Size, len(head))]) })
 		}
@@ -92,11 +94,11 @@ func (w *World) noteResponse(c *site.Call) {
 }
 
 // noteRequest tells the watchers of a call if it may change a server.
-func (w *World) noteRequest(c *site.Call) {
+func (d *databases) noteRequest(c *site.Call) {
 	if c.Kind != site.Request {
 		return
 	}
-	for _, watcher := range w.databases.watching() {
+	for _, watcher := range d.watching() {
 		if watcher.Changes != nil && c.Conn != nil && !c.OnlyReads() {
 			server, command := c.Conn.PeerHost(), c.Command()
 			kernel.Unmarked(0, func() {

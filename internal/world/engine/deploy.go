@@ -90,7 +90,7 @@ func (w *World) finishServices() {
 		w.containers.AwaitListeners(w.config.MaxTime, w.Heal)
 	}
 	w.containers.AwaitLoops()
-	w.awaitRealLoops()
+	w.real.awaitRealLoops()
 	summary := w.containers.Summary()
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -29,13 +29,13 @@ func (w *World) Exec(name, program string, args ...string) api.Node {
 		program, _ = os.Executable() // after an error it is not found
 	}
 	args = slices.Clone(args)
-	w.addSettings(control.CommandLine(append([]string{program}, args...)))
+	w.masking.addSettings(control.CommandLine(append([]string{program}, args...)))
 	handle := w.addNode(node.Options{Name: name, Installing: true})
 	n := handle.node
 	handle.start(node.Launch{Boot: func(ctx context.Context) error {
 		first := n.IsInstalling()
 		if first {
-			w.whenIdle(func() {})
+			w.idle.whenIdle(func() {})
 			n.EndInstalling()
 		}
 		err := n.Process().System.Run(ctx, program, args)
@@ -54,12 +54,12 @@ func (w *World) Exec(name, program string, args ...string) api.Node {
 }
 
 // supervisor returns how the real programs of a node are watched.
-func (w *World) supervisor(n *node.Node) machine.Supervisor {
+func (r *realPrograms) supervisor(n *node.Node) machine.Supervisor {
 	return machine.Supervisor{
-		Watchdog: max(w.config.Watchdog, 0),
-		Preempt:  w.config.Preempt,
+		Watchdog: max(r.w.config.Watchdog, 0),
+		Preempt:  r.w.config.Preempt,
 		Fail: func(property, message, place string) {
-			w.failWith(&failure{
+			r.w.failWith(&failure{
 				Failure: results.Failure{
 					Property: property, Message: fmt.Sprintf("node %s: %s", n.Name, message), Ended: plan.ByLimit,
 					Machine: true, Refusal: strings.Contains(message, refusalMark),
@@ -68,30 +68,31 @@ func (w *World) supervisor(n *node.Node) machine.Supervisor {
 			})
 			kernel.Stop()
 		},
-		Called:    func(c machine.RealCall) { w.noteCall(n, c) },
-		Runs:      w.noteInstalled,
-		Generates: func(processor string) { w.noteProcessor(n, processor) },
-		Loops:     w.noteLoop,
-		Unable:    func(err error) { w.real.unable = fmt.Sprintf("sim: node %s: %v", n.Name, err) },
+		Called:    func(c machine.RealCall) { r.noteCall(n, c) },
+		Runs:      r.noteInstalled,
+		Generates: func(processor string) { r.noteProcessor(n, processor) },
+		Loops:     r.noteLoop,
+		Unable:    func(err error) { r.unable = fmt.Sprintf("sim: node %s: %v", n.Name, err) },
 	}
 }
 
 // noteLoop notes that a real thread has long been waiting in a loop without a system call.
-func (w *World) noteLoop() {
-	now := w.Elapsed()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.real.loopSeen = now
+func (r *realPrograms) noteLoop() {
+	now := r.w.Elapsed()
+	r.w.mu.Lock()
+	defer r.w.mu.Unlock()
+	r.loopSeen = now
 }
 
 // awaitRealLoops is called when the test has returned. If a real thread still waits in a loop, the world goes on
 // without faults, until that loop ends or fails it.
-func (w *World) awaitRealLoops() {
+func (r *realPrograms) awaitRealLoops() {
+	w := r.w
 	loops := func() bool {
 		now := w.Elapsed()
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		return w.real.loopSeen > 0 && now-w.real.loopSeen <= 2*machine.LoopPause
+		return r.loopSeen > 0 && now-r.loopSeen <= 2*machine.LoopPause
 	}
 	if !loops() || w.failsTest() {
 		return

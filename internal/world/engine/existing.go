@@ -34,7 +34,8 @@ func (engine) Existing(t *testing.T, c api.Config, test func(*testing.T)) {
 }
 
 // runExisting runs a test after some others. Begin returns the servers of a world, and is nil for a test without any.
-func (c testConfig) runExisting(t *testing.T, test func(*testing.T), earlier []string, begin func(any) control.Servers) {
+func (c testConfig) runExisting(t *testing.T, test func(*testing.T), earlier []string,
+	begin func(any) control.Servers) {
 	t.Helper()
 	name := runtime.FuncForPC(reflect.ValueOf(test).Pointer()).Name()
 	name = name[strings.LastIndexByte(name, '.')+1:]
@@ -91,9 +92,9 @@ func (c testConfig) testExisting(
 			w.SetDisks(o)
 			n = w.addNode(node.Options{Name: "test"})
 		} else {
-			n = w.addNodeWithServers(begin(w.handle), o)
+			n = w.integration.addNodeWithServers(begin(w.handle), o)
 		}
-		w.integration.test, n.node.Machine.Misses = n.node, w.noteMiss
+		w.integration.test, n.node.Machine.Misses = n.node, w.integration.noteMiss
 		n.node.Machine.NoChildren = true // they would not find the files that they have under go test
 		around := w.surround(n.node)
 		run(w, func(pattern string, flags ...string) *Node {

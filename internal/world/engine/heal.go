@@ -17,13 +17,13 @@ func (w *World) Heal() {
 	for _, n := range w.nodes.All() {
 		n.Revive()
 	}
-	waited := w.awaitOutages()
+	waited := w.databases.awaitOutages()
 	if waited {
 		for _, n := range w.nodes.All() { // a service may have exited meanwhile, and wait for its restart
 			n.Revive()
 		}
 	}
-	w.markHealed()
+	w.progress.markHealed()
 	w.nodes.SetHealed(true)
 }
 
@@ -45,25 +45,25 @@ func (w *World) HealSome(nodes ...api.Node) []api.Node {
 	for _, n := range core {
 		n.(*Node).node.Revive()
 	}
-	w.awaitOutages()
-	w.markHealed()
+	w.databases.awaitOutages()
+	w.progress.markHealed()
 	return core
 }
 
 // markHealed notes when the last faults ended.
-func (w *World) markHealed() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.progress.healedAt = w.Now()
+func (p *progress) markHealed() {
+	p.w.mu.Lock()
+	defer p.w.mu.Unlock()
+	p.healedAt = p.w.Now()
 }
 
 // recovered notes how long it took a property to come true again. A check that began long after healing, and then held at
 // once, has measured nothing. So the time counts only if the property was seen to be false, or if the check began within one
 // of its pauses after healing.
-func (w *World) recovered(name string, wasFalse bool, began time.Time, pause time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || began.Sub(healed) <= pause) {
-		w.progress.recoveries = append(w.progress.recoveries, results.Recovery{Name: name, Took: w.Now().Sub(healed)})
+func (p *progress) recovered(name string, wasFalse bool, began time.Time, pause time.Duration) {
+	p.w.mu.Lock()
+	defer p.w.mu.Unlock()
+	if healed := p.healedAt; !healed.IsZero() && (wasFalse || began.Sub(healed) <= pause) {
+		p.recoveries = append(p.recoveries, results.Recovery{Name: name, Took: p.w.Now().Sub(healed)})
 	}
 }

@@ -17,6 +17,8 @@ import (
 
 // realPrograms is what a world knows of the Linux programs that run in it.
 type realPrograms struct {
+	w *World
+
 	files         []machine.InstalledFile // that have run
 	starts, calls uint64                  // how often one was started, and their system calls
 	processor     string                  // see plan.Installation
@@ -25,48 +27,50 @@ type realPrograms struct {
 }
 
 // noteInstalled notes that a real program, or a library of one, runs in the world.
-func (w *World) noteInstalled(f machine.InstalledFile) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (r *realPrograms) noteInstalled(f machine.InstalledFile) {
+	r.w.mu.Lock()
+	defer r.w.mu.Unlock()
 	if !f.Library {
-		w.real.starts++
+		r.starts++
 	}
-	if f.Path != "" && !slices.Contains(w.real.files, f) {
-		w.real.files = append(w.real.files, f)
+	if f.Path != "" && !slices.Contains(r.files, f) {
+		r.files = append(r.files, f)
 	}
 }
 
 // noteProcessor notes which processor generated code on a node can see.
-func (w *World) noteProcessor(n *node.Node, name string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.real.processor = cmp.Or(name, plan.SimulatedProcessor)
-	w.compared.Generates(n)
+func (r *realPrograms) noteProcessor(n *node.Node, name string) {
+	r.w.mu.Lock()
+	defer r.w.mu.Unlock()
+	r.processor = cmp.Or(name, plan.SimulatedProcessor)
+	r.w.compared.Generates(n)
 }
 
 // noteCall notes a system call of a real program on a node.
-func (w *World) noteCall(n *node.Node, c machine.RealCall) {
+func (r *realPrograms) noteCall(n *node.Node, c machine.RealCall) {
+	w := r.w
 	w.log.Mix(c.Hash)
 	w.halt.called(w, c)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.real.calls++
+	r.calls++
 	w.compared.Called(n, c)
 }
 
 // installation returns the real programs of a world that has ended, nil if it had none.
-func (w *World) installation() *plan.Installation {
-	if len(w.real.files)+len(w.containers.Images()) == 0 {
+func (r *realPrograms) installation() *plan.Installation {
+	if len(r.files)+len(r.w.containers.Images()) == 0 {
 		return nil
 	}
-	all := &plan.Installation{Programs: make(map[string]string), Libraries: make(map[string]string), Processor: w.real.processor}
-	for i, image := range w.containers.Images() {
+	all := &plan.Installation{Programs: make(map[string]string), Libraries: make(map[string]string),
+		Processor: r.processor}
+	for i, image := range r.w.containers.Images() {
 		if i == 0 {
 			all.Images = make(map[string]string)
 		}
 		all.Images[image.Name] = image.Digest
 	}
-	for _, f := range w.real.files {
+	for _, f := range r.files {
 		if f.Library {
 			all.Libraries[f.Name] = hashOf(f)
 		} else {

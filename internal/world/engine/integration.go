@@ -21,6 +21,8 @@ import (
 
 // An integration is what a world has for an existing test.
 type integration struct {
+	w *World
+
 	servers    control.Servers // nil if it has none
 	test       *node.Node      // nil unless the world runs an existing test
 	mayLookFor func() bool     // see machine.Machine
@@ -41,25 +43,25 @@ func runIntegration(
 }
 
 // serversNoted returns what the test has asked for. A difference may quote its settings.
-func (w *World) serversNoted() results.Servers {
-	s := w.integration.noted
-	s.Unreached = append(w.missedPorts(), s.Unreached...)
-	s.Listened = w.openedPorts()
+func (it *integration) serversNoted() results.Servers {
+	s := it.noted
+	s.Unreached = append(it.missedPorts(), s.Unreached...)
+	s.Listened = it.openedPorts()
 	s.Differences = slices.Clone(s.Differences)
 	for i, text := range s.Differences {
-		s.Differences[i] = w.secrets().Mask(text)
+		s.Differences[i] = it.w.masking.secrets().Mask(text)
 	}
 	return s
 }
 
 // addNodeWithServers starts the servers of a test, and returns its node. Only that gets a disk with these options.
-func (w *World) addNodeWithServers(servers control.Servers, o disk.Options) *Node {
-	w.integration.servers = servers
+func (it *integration) addNodeWithServers(servers control.Servers, o disk.Options) *Node {
+	it.servers = servers
 	env, name := servers.Start(), "test"
-	if w.config.suite != nil { // reports take what that node sends for the checks of a test
+	if it.w.config.suite != nil { // reports take what that node sends for the checks of a test
 		name = "test-process"
 	}
-	n := w.addNode(node.Options{Name: name, DiskOptions: &o})
+	n := it.w.addNode(node.Options{Name: name, DiskOptions: &o})
 	n.node.Machine.Variables = append(n.node.Machine.Variables, env...)
 	servers.Attach(n.handle)
 	return n

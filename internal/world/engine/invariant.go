@@ -20,6 +20,8 @@ type invariant struct {
 
 // idle has what is done whenever all goroutines of a world wait.
 type idle struct {
+	w *World
+
 	invariants []invariant
 	questions  []*question
 
@@ -36,15 +38,16 @@ func (w *World) Invariant(name string, check func() error) {
 	w.mu.Lock()
 	w.idle.invariants = append(w.idle.invariants, invariant{name, "invariant " + name, place.Caller(), check})
 	w.mu.Unlock()
-	w.watchIdle()
+	w.idle.watchIdle()
 }
 
 // watchIdle begins to look at the world whenever all its goroutines wait, unless that has begun.
-func (w *World) watchIdle() {
+func (watch *idle) watchIdle() {
+	w := watch.w
 	w.mu.Lock()
-	first := !w.idle.watching
+	first := !watch.watching
 	if first {
-		w.idle.watching, w.idle.lastCheck = true, make(chan struct{})
+		watch.watching, watch.lastCheck = true, make(chan struct{})
 	}
 	w.mu.Unlock()
 	if !first {
@@ -54,66 +57,66 @@ func (w *World) watchIdle() {
 		kernel.ActForTest()
 		m, _ := kernel.Now()
 		w.mu.Lock()
-		w.idle.checker = m.Goroutine
+		watch.checker = m.Goroutine
 		w.mu.Unlock()
 		for {
 			kernel.WaitIdle()
 			w.mu.Lock() // once: this happens as often as time moves
-			invariants, questions, ending := w.idle.invariants, w.idle.questions, w.idle.ending
-			w.idle.questions = nil
+			invariants, questions, ending := watch.invariants, watch.questions, watch.ending
+			watch.questions = nil
 			w.mu.Unlock()
-			w.checkInvariants(invariants)
+			watch.checkInvariants(invariants)
 			w.recorder.NoteStates()
-			w.answer(questions)
+			watch.answer(questions)
 			if ending {
-				close(w.idle.lastCheck)
+				close(watch.lastCheck)
 				return
 			}
 		}
 	})
 }
 
-func (w *World) checkInvariants(all []invariant) {
+func (watch *idle) checkInvariants(all []invariant) {
 	if len(all) == 0 {
 		return
 	}
 	defer func() {
 		kernel.Label(nil)
 		if r := recover(); r != nil {
-			w.panicIn(all[0].what, r)
+			watch.w.panicIn(all[0].what, r)
 		}
 		if len(all) > 0 {
-			w.failUnchecked(&all[0], "its function has called runtime.Goexit")
+			watch.failUnchecked(&all[0], "its function has called runtime.Goexit")
 		}
 	}()
 	for ; len(all) > 0; all = all[1:] {
-		w.setDue(all)
+		watch.setDue(all)
 		inv, began := &all[0], kernel.WorldTime()
 		kernel.Label(&inv.what)
 		if err := inv.check(); err != nil {
-			w.failWith(&failure{
+			watch.w.failWith(&failure{
 				Failure: results.Failure{Property: inv.name, Message: unlabelled(err.Error()), Site: inv.at},
 				args:    []any{err},
 			})
-			w.endAtFailure()
+			watch.w.endAtFailure()
 		}
 		if kernel.WorldTime().Sub(began) >= time.Second {
-			w.failUnchecked(inv, "a call of its function has blocked for a second or more of virtual time, in which no "+
+			watch.failUnchecked(inv, "a call of its function has blocked for a second or more of virtual time, in which no "+
 				"invariant was checked. Read the state without locks, sleeps or requests")
 		}
 	}
-	w.setDue(nil)
+	watch.setDue(nil)
 }
 
-func (w *World) setDue(due []invariant) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.idle.due = due
+func (watch *idle) setDue(due []invariant) {
+	watch.w.mu.Lock()
+	defer watch.w.mu.Unlock()
+	watch.due = due
 }
 
 // failUnchecked ends the world because an invariant has given no result.
-func (w *World) failUnchecked(inv *invariant, why string) {
-	w.failWith(&failure{
+func (watch *idle) failUnchecked(inv *invariant, why string) {
+	watch.w.failWith(&failure{
 		Failure: results.Failure{
 			Property: inv.name, Message: "it was not checked, because " + why, Site: inv.at, Misuse: true,
 		},
@@ -133,16 +136,16 @@ func (w *World) endAtFailure() {
 	if !passes || idle.invariants == nil && !audited {
 		kernel.Stop()
 	}
-	isFirst := w.beginAftermath()
+	isFirst := w.idle.beginAftermath()
 	if m.Goroutine == idle.checker {
-		w.checkInvariants(idle.due[min(1, len(idle.due)):])
-		w.setDue(nil)
+		w.idle.checkInvariants(idle.due[min(1, len(idle.due)):])
+		w.idle.setDue(nil)
 		close(idle.lastCheck)
 	}
 	if isFirst {
 		w.nodes.Go("last check", func() {
-			w.awaitLastCheck()
-			w.awaitLogs()
+			w.idle.awaitLastCheck()
+			w.databases.awaitLogs()
 			kernel.Stop()
 		})
 	}
@@ -150,27 +153,28 @@ func (w *World) endAtFailure() {
 }
 
 // beginAftermath notes that the world is over but for its invariants. It reports whether that is new.
-func (w *World) beginAftermath() (isFirst bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	isFirst = !w.idle.aftermath
-	w.idle.aftermath, w.idle.ending = true, true
+func (watch *idle) beginAftermath() (isFirst bool) {
+	watch.w.mu.Lock()
+	defer watch.w.mu.Unlock()
+	isFirst = !watch.aftermath
+	watch.aftermath, watch.ending = true, true
 	return isFirst
 }
 
 // isAfterTheEnd reports whether a failure comes from a goroutine that would have been stopped by
 // now, if the world had no invariants to check.
-func (w *World) isAfterTheEnd(f *failure) bool {
+func (watch *idle) isAfterTheEnd(f *failure) bool {
 	m, _ := kernel.Now()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.idle.aftermath && m.Goroutine != w.idle.checker && !f.ofInvariant && !f.Machine
+	watch.w.mu.Lock()
+	defer watch.w.mu.Unlock()
+	return watch.aftermath && m.Goroutine != watch.checker && !f.ofInvariant && !f.Machine
 }
 
 // awaitLastCheck waits for the invariants of a world that an accepted failure has ended.
-func (w *World) awaitLastCheck() {
+func (watch *idle) awaitLastCheck() {
+	w := watch.w
 	w.mu.Lock()
-	last := w.idle.lastCheck
+	last := watch.lastCheck
 	w.mu.Unlock()
 	if last == nil {
 		return
@@ -181,21 +185,21 @@ func (w *World) awaitLastCheck() {
 	case <-time.After(10 * time.Second):
 	}
 	w.mu.Lock()
-	due, why := w.idle.due, "its function blocks; it may read without locks"
+	due, why := watch.due, "its function blocks; it may read without locks"
 	if due == nil {
-		due, why = w.idle.invariants, "the goroutines never all waited after an accepted failure"
+		due, why = watch.invariants, "the goroutines never all waited after an accepted failure"
 	}
 	w.mu.Unlock()
 	if due != nil {
-		w.failUnchecked(&due[0], why)
+		watch.failUnchecked(&due[0], why)
 	}
 }
 
 // yieldToAftermath blocks the test's goroutine if another goroutine is ending the world.
-func (w *World) yieldToAftermath() {
-	w.mu.Lock()
-	aftermath := w.idle.aftermath
-	w.mu.Unlock()
+func (watch *idle) yieldToAftermath() {
+	watch.w.mu.Lock()
+	aftermath := watch.aftermath
+	watch.w.mu.Unlock()
 	if aftermath {
 		select {}
 	}
@@ -203,17 +207,17 @@ func (w *World) yieldToAftermath() {
 
 // holdInvariants waits for the next quiet moment, at the end of a world, for a last check, and
 // records that the invariants have held.
-func (w *World) holdInvariants() {
-	w.mu.Lock()
-	w.idle.ending = true
-	last, invariants := w.idle.lastCheck, w.idle.invariants
-	w.mu.Unlock()
+func (watch *idle) holdInvariants() {
+	watch.w.mu.Lock()
+	watch.ending = true
+	last, invariants := watch.lastCheck, watch.invariants
+	watch.w.mu.Unlock()
 	if last != nil {
 		<-last
 	}
-	w.yieldToAftermath()
+	watch.yieldToAftermath()
 	for _, inv := range invariants {
-		w.log.Add(trace.PropertyHeld, "", inv.name)
+		watch.w.log.Add(trace.PropertyHeld, "", inv.name)
 	}
 }
 
@@ -224,18 +228,18 @@ type question struct {
 }
 
 // whenIdle has f called when all goroutines wait, and returns afterwards.
-func (w *World) whenIdle(f func()) {
+func (watch *idle) whenIdle(f func()) {
 	q := &question{ask: f, answer: make(chan struct{})}
-	w.mu.Lock()
-	w.idle.questions = append(w.idle.questions, q)
-	w.mu.Unlock()
-	w.watchIdle()
+	watch.w.mu.Lock()
+	watch.questions = append(watch.questions, q)
+	watch.w.mu.Unlock()
+	watch.watchIdle()
 	<-q.answer
 }
 
-func (w *World) answer(questions []*question) {
+func (watch *idle) answer(questions []*question) {
 	for _, q := range questions {
-		w.guard("the function of a role", q.ask)
+		watch.w.guard("the function of a role", q.ask)
 		close(q.answer)
 	}
 }

@@ -44,10 +44,10 @@ func (a *acceptance) takeKnown(f *failure) bool {
 }
 
 // addAnomalies adds the anomalies of a further finding to the world's failure, unless the test accepts that finding.
-func (w *World) addAnomalies(first, further *failure) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !w.accepted.take(further) {
+func (a *acceptance) addAnomalies(first, further *failure) {
+	a.w.mu.Lock()
+	defer a.w.mu.Unlock()
+	if !a.take(further) {
 		first.Anomalies = append(first.Anomalies, further.Anomalies...)
 	}
 }
@@ -75,26 +75,25 @@ func (o *outcome) describeDeadlock() {
 	if o.result.Outcome != kernel.LockCycle || !w.serial.mayBeFinding(f) {
 		return
 	}
-	a := w.serial.spec.Anomaly(f.Property, w.serial.scenario, w.interruptions() > 0)
+	a := w.serial.spec.Anomaly(f.Property, w.serial.scenario, w.serial.interruptions() > 0)
 	for _, line := range o.deadlocked() {
 		a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 	}
-	f.Anomalies = w.withPowerFailure(a)
+	f.Anomalies = w.serial.withPowerFailure(a)
 }
 
 // describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
 // the judge come with theirs, and the test's own checks get none.
-func (w *World) describeAnomaly(f *failure) {
-	s := &w.serial
+func (s *serialWorld) describeAnomaly(f *failure) {
 	if !s.mayBeFinding(f) {
 		return
 	}
 	kernel.Unmarked(0, func() {
-		onNode := f.Node != "" || w.nodes.Current() != nil
-		a := s.spec.Anomaly(f.Property, s.scenario, w.interruptions() > 0)
+		onNode := f.Node != "" || s.w.nodes.Current() != nil
+		a := s.spec.Anomaly(f.Property, s.scenario, s.interruptions() > 0)
 		switch {
 		case f.Property == results.NoRecovery:
-			f.Anomalies = w.withPowerFailure(a)
+			f.Anomalies = s.withPowerFailure(a)
 			return
 		case onNode && f.Ended == plan.ByPanic:
 			a.Kind = cmp.Or(a.Kind, results.Panicked)
@@ -103,27 +102,27 @@ func (w *World) describeAnomaly(f *failure) {
 		default:
 			return
 		}
-		headline, _, _ := strings.Cut(w.secrets().Mask(f.Message), "\n")
+		headline, _, _ := strings.Cut(s.w.masking.secrets().Mask(f.Message), "\n")
 		for _, line := range samebug.Signature(headline) {
 			a = a.Adding(plan.Difference{How: plan.Message, Where: line})
 		}
-		f.Anomalies = w.withPowerFailure(a)
+		f.Anomalies = s.withPowerFailure(a)
 	})
 }
 
 // withPowerFailure returns a copy of some anomalies, which says whether this world has lost anything from a disk.
-func (w *World) withPowerFailure(anomalies ...plan.Anomaly) (marked []plan.Anomaly) {
+func (s *serialWorld) withPowerFailure(anomalies ...plan.Anomaly) (marked []plan.Anomaly) {
 	for _, a := range anomalies {
-		a.PowerFailure = w.log.Has(trace.Lost)
+		a.PowerFailure = s.w.log.Has(trace.Lost)
 		marked = append(marked, a)
 	}
 	return marked
 }
 
 // interruptions is [serial.History.Interruptions].
-func (w *World) interruptions() (count int) {
-	for _, a := range w.injector.Begun() {
-		if !a.Fault.OnlyOrders(w.serial.scenario.Settle) {
+func (s *serialWorld) interruptions() (count int) {
+	for _, a := range s.w.injector.Begun() {
+		if !a.Fault.OnlyOrders(s.scenario.Settle) {
 			count++
 		}
 	}
@@ -132,17 +131,17 @@ func (w *World) interruptions() (count int) {
 
 // checkWorking fails the world for each request that worked when the baseline was written, and no longer does. Its
 // findings would otherwise seem to be fixed.
-func (w *World) checkWorking() {
-	if w.accepted.updating {
+func (s *serialWorld) checkWorking() {
+	if s.w.accepted.updating {
 		return
 	}
-	for _, s := range w.serial.references.comparison.Subjects {
-		if s.Problem != "" && w.accepted.baseline.Works(s.Name) {
-			message := s.Name + " worked when the baseline was written, but now it " + s.Problem +
+	for _, subject := range s.references.comparison.Subjects {
+		if subject.Problem != "" && s.w.accepted.baseline.Works(subject.Name) {
+			message := subject.Name + " worked when the baseline was written, but now it " + subject.Problem +
 				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
-			w.failWith(&failure{
+			s.w.failWith(&failure{
 				Failure: results.Failure{Property: results.FailingRequest, Message: message, Site: place.Caller()},
-				differs: s.Name,
+				differs: subject.Name,
 			})
 			kernel.Stop()
 		}

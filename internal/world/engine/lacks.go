@@ -22,20 +22,20 @@ import (
 var dockerCommands = []string{"docker", "docker-compose", "podman", "podman-compose", "nerdctl"}
 
 // noteMiss is told what the node of an existing test does not have.
-func (w *World) noteMiss(what machine.Missing, name string) {
+func (it *integration) noteMiss(what machine.Missing, name string) {
 	const most = 256
 	add := func(list *[]string, text string) (added bool) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
+		it.w.mu.Lock()
+		defer it.w.mu.Unlock()
 		if added = len(*list) < most && !slices.Contains(*list, text); added {
 			*list = append(*list, text)
 		}
 		return added
 	}
 	kernel.Unmarked(0, func() {
-		switch noted := &w.integration.noted; what {
+		switch noted := &it.noted; what {
 		case machine.MissingVariable:
-			if !add(&w.integration.lookedFor, name) { // a program may ask in a loop, and a stack is costly
+			if !add(&it.lookedFor, name) { // a program may ask in a loop, and a stack is costly
 				return
 			}
 			asker := askerOfVariable()
@@ -49,7 +49,7 @@ func (w *World) noteMiss(what machine.Missing, name string) {
 				add(&noted.Unreached, "the command "+path.Base(name))
 			}
 		case machine.MissingHost:
-			add(&w.integration.unknown, name)
+			add(&it.unknown, name)
 			add(&noted.Unreached, name)
 		case machine.MissingAddress:
 			add(&noted.Unreached, name)
@@ -85,14 +85,14 @@ func askerOfVariable() string {
 
 // missedPorts returns the ports that an existing test has dialled, and that were never open: those of its own machine,
 // and those that a stand-in lacks although it has come up, such as the console of MinIO.
-func (w *World) missedPorts() (addresses []string) {
-	if w.integration.test == nil {
+func (it *integration) missedPorts() (addresses []string) {
+	if it.test == nil {
 		return nil
 	}
-	for _, port := range hooks.OfHost(w.integration.test.Host).Ports().Missed {
+	for _, port := range hooks.OfHost(it.test.Host).Ports().Missed {
 		addresses = append(addresses, localPort(port))
 	}
-	for _, n := range w.nodes.All() {
+	for _, n := range it.w.nodes.All() {
 		if !n.Server || n.Host == nil {
 			continue
 		}
@@ -106,9 +106,9 @@ func (w *World) missedPorts() (addresses []string) {
 }
 
 // openedPorts returns the ports at which an existing test has listened.
-func (w *World) openedPorts() (addresses []string) {
-	if w.integration.test != nil {
-		for _, port := range hooks.OfHost(w.integration.test.Host).Ports().Ever {
+func (it *integration) openedPorts() (addresses []string) {
+	if it.test != nil {
+		for _, port := range hooks.OfHost(it.test.Host).Ports().Ever {
 			addresses = append(addresses, localPort(port.Number))
 		}
 	}

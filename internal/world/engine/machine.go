@@ -23,9 +23,9 @@ func (w nodeWorld) Print(line string)                  { w.addLine(line) }
 func (w nodeWorld) Misused(format string, args ...any) { w.misused(format, args...) }
 func (w nodeWorld) Guard(what string, f func())        { w.guard(what, f) }
 func (w nodeWorld) Initialize(packages ...string)      { w.initialize(packages...) }
-func (w nodeWorld) AddSettings(settings ...string)     { w.addSettings(settings...) }
+func (w nodeWorld) AddSettings(settings ...string)     { w.masking.addSettings(settings...) }
 func (w nodeWorld) Refuse(reason string)               { w.refuse(reason) }
-func (w nodeWorld) WhenIdle(f func())                  { w.whenIdle(f) }
+func (w nodeWorld) WhenIdle(f func())                  { w.idle.whenIdle(f) }
 
 func (nodeWorld) StatesProblem(err error) bool { return problemIn(err).Wrong != "" }
 
@@ -42,15 +42,15 @@ func (w nodeWorld) Fail(f results.Failure, returned error, stack []byte) {
 
 func (w nodeWorld) ConnectMachine(n *node.Node, m *machine.Machine) {
 	m.Trusted, m.Print, m.Aim, m.Failed = w.trusted, w.addLine, w.aim, w.recorder.FailedCalls()
-	m.MayLookFor, m.Supervisor = w.integration.mayLookFor, w.supervisor(n)
+	m.MayLookFor, m.Supervisor = w.integration.mayLookFor, w.real.supervisor(n)
 	w.recorder.WatchStart(n)
 	if w.config.FailOnRecover {
-		m.Print = func(line string) { w.addLine(line); w.refuseRecovery(n) }
+		m.Print = func(line string) { w.addLine(line); w.recoveries.refuseRecovery(n) }
 	} else if w.config.suite != nil {
 		m.Print = func(line string) {
 			w.addLine(line)
 			if w.suite.first != "" { // before that, the test may cause panics on purpose
-				w.refuseRecovery(n)
+				w.recoveries.refuseRecovery(n)
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
 func (w nodeWorld) DiskHooks() hooks.DiskConfig {
 	return hooks.DiskConfig{
 		Log: w.log, Weak: w.weakDisk(), Aim: w.aim, Changes: w.halt.marker(w.World),
-		Writes: w.noteWrite,
+		Writes: w.databases.noteWrite,
 	}
 }
 
@@ -117,9 +117,9 @@ func (w *World) initialize(packages ...string) {
 
 // aim is the [site.Aim] of the world's disks and sockets. Only the calls of nodes count.
 func (w *World) aim(c site.Call) (start, end func()) {
-	w.noteResponse(&c)
-	w.noteRequest(&c)
-	w.noteSuiteCall(&c)
+	w.databases.noteResponse(&c)
+	w.databases.noteRequest(&c)
+	w.suite.noteSuiteCall(&c)
 	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
 		return nil, nil
 	}

@@ -43,7 +43,7 @@ func (p *program) endIfUnfit(w *World) {
 		w.refused = w.real.unable // another machine would have run another world, so the seed is not to blame
 	}
 	if w.refused != "" {
-		why := w.secrets().Mask(w.refused)
+		why := w.masking.secrets().Mask(w.refused)
 		runner.Refuse(why)
 		p.t.Fatal(why)
 	}

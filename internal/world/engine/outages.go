@@ -43,32 +43,32 @@ func (o *outages) failovers() int {
 }
 
 // downtime returns how long outages have lasted so far, and how long the present one goes on.
-func (w *World) downtime() (past, left time.Duration, possible bool) {
-	o := &w.databases.outages
+func (d *databases) downtime() (past, left time.Duration, possible bool) {
+	o := &d.outages
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	left = max(o.until-w.Elapsed(), 0)
+	left = max(o.until-d.w.Elapsed(), 0)
 	return o.total - left, left, o.possible
 }
 
 // stopwatch returns a function that tells how much time has passed since, without outages. It leaves
 // out ten minutes at most, because in a storm that nobody heals, one outage may follow another.
-func (w *World) stopwatch() func() time.Duration {
-	began := w.Elapsed()
-	before, _, _ := w.downtime()
+func (d *databases) stopwatch() func() time.Duration {
+	began := d.w.Elapsed()
+	before, _, _ := d.downtime()
 	return func() time.Duration {
-		past, _, _ := w.downtime()
-		return w.Elapsed() - began - min(past-before, 10*time.Minute)
+		past, _, _ := d.downtime()
+		return d.w.Elapsed() - began - min(past-before, 10*time.Minute)
 	}
 }
 
 // awaitFailover lets the clients see the end of a failover that is under way, because that is when
 // they connect to the wrong node. It does not wait for the further ones that a storm begins meanwhile.
-func (w *World) awaitFailover() {
-	o := &w.databases.outages
-	before, limit := o.failovers(), w.Elapsed()+3*time.Minute
-	for o.failovers() == before && w.Elapsed() < limit {
-		if _, left, _ := w.downtime(); left == 0 {
+func (d *databases) awaitFailover() {
+	o := &d.outages
+	before, limit := o.failovers(), d.w.Elapsed()+3*time.Minute
+	for o.failovers() == before && d.w.Elapsed() < limit {
+		if _, left, _ := d.downtime(); left == 0 {
 			return
 		}
 		kernel.Sleep(time.Second)
@@ -76,13 +76,13 @@ func (w *World) awaitFailover() {
 }
 
 // awaitOutages returns when no failover is under way, and reports whether one was.
-func (w *World) awaitOutages() (waited bool) {
-	if _, _, possible := w.downtime(); !possible {
+func (d *databases) awaitOutages() (waited bool) {
+	if _, _, possible := d.downtime(); !possible {
 		return false
 	}
 	kernel.Sleep(250 * time.Millisecond) // a node that has just returned may cause one
 	for {
-		_, left, _ := w.downtime()
+		_, left, _ := d.downtime()
 		if left == 0 {
 			return waited
 		}

@@ -52,15 +52,15 @@ func (o *outcome) report() *pool.Outcome {
 			Weakened:     w.weakened.uses,
 			Skipped:      o.skipReason(),
 			Uncontrolled: o.uncontrolled(),
-			Servers:      w.serversNoted(),
+			Servers:      w.integration.serversNoted(),
 			Answered:     w.progress.answered,
 			Judged:       w.progress.judged,
-			Undecided:    w.undecided(),
+			Undecided:    w.progress.maskedUndecided(),
 			CheckerSteps: w.progress.checkerSteps,
-			Clients:      w.clientsDid(),
-			Actions:      w.masked(w.progress.actions),
+			Clients:      w.progress.clientsDid(),
+			Actions:      w.progress.masked(w.progress.actions),
 			Requests:     w.progress.requests,
-			Kinds:        w.masked(w.progress.kinds.outcomes),
+			Kinds:        w.progress.masked(w.progress.kinds.outcomes),
 			Services:     w.progress.services,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
@@ -90,15 +90,15 @@ func (o *outcome) report() *pool.Outcome {
 		out.Unused = w.unused()
 	}
 	if o.failure != nil || w.checksInput {
-		out.Installation = w.installation()
+		out.Installation = w.real.installation()
 	}
 	w.tellFit(&out.Outcome)
 	w.leaveOutsideHosts()
 	if survey := o.asked.ListCallSites; survey != nil {
 		if survey.OnlyRequest {
-			out.Sweep = w.injector.SweepRequest()
+			out.Sweep = w.injector.Surveyor.Planner().SweepRequest()
 		} else {
-			out.Sweep = w.injector.Sweep(survey.Known, out.Elapsed)
+			out.Sweep = w.injector.Surveyor.Planner().Sweep(survey.Known, out.Elapsed)
 		}
 		if survey.Operations {
 			out.Operations = w.work.times(w, out.Elapsed)
@@ -106,16 +106,16 @@ func (o *outcome) report() *pool.Outcome {
 	}
 	out.Turns = turnsPutOff(o.preemptions)
 	if o.asked.Window != "" {
-		out.Window = w.injector.Window()
+		out.Window = w.injector.Surveyor.Window()
 	}
 	if o.asked.ListSleeps {
-		out.Sleeps = w.injector.Sleeps()
+		out.Sleeps = w.injector.Surveyor.Sleeps()
 	}
 	if o.asked.LongHold != nil {
 		out.Held = w.injector.Held()
 	}
 	if o.asked.Hits != "" {
-		out.Hits = w.injector.Hits(o.asked.Hits)
+		out.Hits = w.injector.Surveyor.Hits(o.asked.Hits)
 	}
 	if o.asked.Cover {
 		out.Handlers = coverage.Handlers()
@@ -188,7 +188,7 @@ func (o *outcome) detail() *results.Detail {
 		c.SortOps()
 	}
 	d.Begun, d.Began = w.injector.Order(c.Faults)
-	d.Calls, d.Calm = w.injector.NotedCalls(), w.injector.CalmSince()
+	d.Calls, d.Calm = w.injector.Surveyor.NotedCalls(), w.injector.CalmSince()
 	mask := o.secrets.Mask
 	d.Before, d.Story, d.Stack, d.Log = mask(deeds(o)), mask(story(o)), mask(string(f.stack)), o.maskedLog()
 	return d
@@ -198,7 +198,7 @@ func (o *outcome) detail() *results.Detail {
 func (o *outcome) trace(m trace.Meta) *trace.Run {
 	run := o.world.log.Run(m)
 	if run.Secrets = o.secrets; run.Secrets == nil {
-		run.Secrets = o.world.allSecrets()
+		run.Secrets = o.world.masking.allSecrets()
 	}
 	if f := o.failure; f != nil {
 		run.Failure, run.Problem = f.Message, f.stated(run.Secrets)

@@ -19,7 +19,7 @@ import (
 func (c nodeControl) NoteDelivery(remoteAddr string, onlyReads bool) {
 	kernel.Aside(func() {
 		if client, err := netip.ParseAddrPort(remoteAddr); err == nil {
-			c.w.injector.NoteDelivery(c.n.Name, client.Port(), onlyReads)
+			c.w.injector.Surveyor.NoteDelivery(c.n.Name, client.Port(), onlyReads)
 		}
 	})
 }
@@ -28,7 +28,7 @@ func (c worldControl) Mail() func() [][]string {
 	byNode := func() map[string][][]string {
 		all := make(map[string][][]string)
 		for _, n := range c.w.nodes.All() {
-			if mail := c.w.storageOf(n).Mail; mail != nil {
+			if mail := c.w.stores.storageOf(n).Mail; mail != nil {
 				all[n.Name] = mail()
 			}
 		}
@@ -53,7 +53,7 @@ func (c serialControl) Warnings() (all []string) {
 			"add services.Fake(w, %[1]q) or services.SMTP(w, %[1]q)", host))
 	}
 	for _, n := range c.w.nodes.Servers() {
-		api := c.w.storageOf(n).API
+		api := c.w.stores.storageOf(n).API
 		if api == nil {
 			continue
 		}
@@ -97,7 +97,7 @@ func (w *World) leaveOutsideHosts() {
 		all = append(all, worker.OutsideHost{Name: name, Unknown: true})
 	}
 	for _, n := range w.nodes.Servers() {
-		storage := w.storageOf(n)
+		storage := w.stores.storageOf(n)
 		if !storage.Outside {
 			continue
 		}
@@ -107,8 +107,8 @@ func (w *World) leaveOutsideHosts() {
 			usage := storage.API.Usage()
 			host.Called, host.EmptyResponses = usage.IsCalled, usage.EmptyResponses
 			if usage.LoginURL != "" {
-				host.Issuer = issuerOf(usage.LoginURL, w.allSettings())
-				host.Audiences = audiencesIn(w.allSettings())
+				host.Issuer = issuerOf(usage.LoginURL, w.masking.allSettings())
+				host.Audiences = audiencesIn(w.masking.allSettings())
 			}
 		}
 		all = append(all, host)

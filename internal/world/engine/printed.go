@@ -14,13 +14,14 @@ import (
 func init() {
 	checkerclock.Quoted = func(operations any) {
 		if w := current(); w != nil {
-			w.notePrinted(operations)
+			w.masking.notePrinted(operations)
 		}
 	}
 }
 
 // notePrinted keeps the values of a line of the log or of a failure, as far as they may have names in them.
-func (w *World) notePrinted(values ...any) {
+func (m *masking) notePrinted(values ...any) {
+	w := m.w
 	var kept []any
 	for _, v := range values {
 		switch reflect.ValueOf(v).Kind() {
@@ -33,14 +34,14 @@ func (w *World) notePrinted(values ...any) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.printed) >= 2*maxLines && w.recorder == nil && w.failure == nil && !w.accepted.occurred {
-		w.printed = slices.Delete(w.printed, 0, maxLines) // their lines are gone
+	if len(m.printed) >= 2*maxLines && w.recorder == nil && w.failure == nil && !w.accepted.occurred {
+		m.printed = slices.Delete(m.printed, 0, maxLines) // their lines are gone
 	}
-	w.printed = append(w.printed, kept)
+	m.printed = append(m.printed, kept)
 }
 
 // noteDetails is notePrinted for keys and values in turn.
-func (w *World) noteDetails(details []any) {
+func (m *masking) noteDetails(details []any) {
 	values := slices.Clone(details)
 	for i := 0; i+1 < len(details); i++ {
 		if key, ok := details[i].(string); ok {
@@ -48,14 +49,14 @@ func (w *World) noteDetails(details []any) {
 			values[i] = secrets.Named{Name: key, Value: details[i]}
 		}
 	}
-	w.notePrinted(values...)
+	m.notePrinted(values...)
 }
 
-// allSecrets is [World.secrets] with those in the histories and the printed values of a world that has ended.
-func (w *World) allSecrets() *secrets.Set {
-	values := slices.Concat(w.printed...)
-	for _, h := range w.histories.begun {
+// allSecrets is [masking.secrets] with those in the histories and the printed values of a world that has ended.
+func (m *masking) allSecrets() *secrets.Set {
+	values := slices.Concat(m.printed...)
+	for _, h := range m.w.histories.begun {
 		values = append(values, checkerclock.Operations(h))
 	}
-	return w.secrets().With(secrets.InValues(values...))
+	return m.secrets().With(secrets.InValues(values...))
 }

@@ -13,6 +13,8 @@ import (
 
 // progress is what the summary of a passing test says of a world.
 type progress struct {
+	w *World
+
 	called, answered, declined int    // operations of histories: all, those with an answer, and those that failed for certain
 	judged                     int    // verdicts on histories
 	undecided                  string // what the checker has said of the first history that was too hard to decide
@@ -38,24 +40,24 @@ type openCall struct {
 }
 
 // noteKind is called with the input of an operation, and the event of its call.
-func (w *World) noteKind(call uint64, in any) {
+func (p *progress) noteKind(call uint64, in any) {
 	v := reflect.ValueOf(in)
 	if v.Kind() != reflect.Struct {
 		return
 	}
 	for i := range v.NumField() {
 		if v.Field(i).Kind() == reflect.String && v.Type().Field(i).Name == "Kind" {
-			w.mu.Lock()
-			w.progress.kinds.open = append(w.progress.kinds.open, openCall{call, v.Field(i).String()})
-			w.mu.Unlock()
+			p.w.mu.Lock()
+			p.kinds.open = append(p.kinds.open, openCall{call, v.Field(i).String()})
+			p.w.mu.Unlock()
 		}
 	}
 }
 
-func (w *World) noteOutcome(call uint64, outcome, err string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	k := &w.progress.kinds
+func (p *progress) noteOutcome(call uint64, outcome, err string) {
+	p.w.mu.Lock()
+	defer p.w.mu.Unlock()
+	k := &p.kinds
 	if i := slices.IndexFunc(k.open, func(c openCall) bool { return c.event == call }); i >= 0 {
 		a := results.Action{Name: k.open[i].kind, Times: 1}
 		if outcome != "ok" {
@@ -70,10 +72,11 @@ func (w *World) noteOutcome(call uint64, outcome, err string) {
 const anyWrite = "write of any kind"
 
 // noteWrites counts what the model of a history says about its writes, unless the operations have kinds.
-func (w *World) noteWrites(count func() checkerclock.Writes) {
+func (p *progress) noteWrites(count func() checkerclock.Writes) {
+	w := p.w
 	isKind := func(a results.Action) bool { return a.Name != anyWrite }
 	w.mu.Lock()
-	hasKinds := slices.ContainsFunc(w.progress.kinds.outcomes, isKind)
+	hasKinds := slices.ContainsFunc(p.kinds.outcomes, isKind)
 	w.mu.Unlock()
 	if hasKinds {
 		return
@@ -81,25 +84,25 @@ func (w *World) noteWrites(count func() checkerclock.Writes) {
 	writes := count()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if k := &w.progress.kinds; writes.Succeeded {
+	if k := &p.kinds; writes.Succeeded {
 		k.outcomes.Add(results.Action{Name: anyWrite, Times: 1})
 	} else if writes.Failed > 0 {
 		k.outcomes.Add(results.Action{Name: anyWrite, Times: writes.Failed, Error: writes.Error})
 	}
 }
 
-// undecided returns what the checker has said of a history that it could not decide, or "". The world is over.
-func (w *World) undecided() string {
-	if w.progress.undecided == "" {
+// maskedUndecided returns what the checker has said of a history that it could not decide, or "". The world is over.
+func (p *progress) maskedUndecided() string {
+	if p.undecided == "" {
 		return ""
 	}
-	return w.allSecrets().Mask(w.progress.undecided)
+	return p.w.masking.allSecrets().Mask(p.undecided)
 }
 
 // masked returns counts without the secrets in the errors of what has never succeeded. The other errors are of no
 // use, and are left out. The world is over.
-func (w *World) masked(all results.Actions) (masked results.Actions) {
-	secrets := sync.OnceValue(w.allSecrets)
+func (p *progress) masked(all results.Actions) (masked results.Actions) {
+	secrets := sync.OnceValue(p.w.masking.allSecrets)
 	for _, a := range all {
 		if a.Error == "" {
 			masked = append(masked, a)

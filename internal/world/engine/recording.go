@@ -21,7 +21,7 @@ func (w *World) Decode(decode func(payload []byte) (text string, ok bool)) { w.r
 
 // Expose implements [api.Node].
 func (n *Node) Expose(state func() any) {
-	n.world.watchIdle() // in runs that are not recorded too: they are to go the same way
+	n.world.idle.watchIdle() // in runs that are not recorded too: they are to go the same way
 	n.world.recorder.Expose(n.node, state)
 }
 
@@ -54,9 +54,9 @@ func (operations) Called(history any, id, client int, in any) uint64 {
 	if w == nil {
 		return trace.None
 	}
-	w.increment(&w.progress.called)
+	w.progress.increment(&w.progress.called)
 	n := w.log.Add(trace.Call, "", fmt.Sprintf("operation %d", id), trace.Number("client", int64(client)))
-	w.noteKind(n, in)
+	w.progress.noteKind(n, in)
 	w.recorder.Called(n, history, id, client, in)
 	return n
 }
@@ -86,14 +86,14 @@ func (operations) Returned(call uint64, id int, outcome string, out any, err str
 	}
 	switch outcome {
 	case "ok":
-		w.increment(&w.progress.answered)
+		w.progress.increment(&w.progress.answered)
 	case "failed":
-		w.increment(&w.progress.declined)
+		w.progress.increment(&w.progress.declined)
 	}
 	if call == trace.None {
 		return
 	}
-	w.noteOutcome(call, outcome, err)
+	w.progress.noteOutcome(call, outcome, err)
 	name := fmt.Sprintf("operation %d", id)
 	if outcome == "ok" {
 		w.recorder.Returned(w.log.AddCaused(call, trace.Return, "", name), call, out)
@@ -115,7 +115,7 @@ func (operations) Judged(history any, explain func() (suspects, order []int)) {
 	if w == nil {
 		return
 	}
-	w.increment(&w.progress.judged)
+	w.progress.increment(&w.progress.judged)
 	w.recorder.Judged(history, explain)
 }
 
@@ -131,7 +131,7 @@ func (operations) Searched(steps int64) {
 // Wrote implements [checkerclock.Recorder].
 func (operations) Wrote(count func() checkerclock.Writes) {
 	if w := current(); w != nil {
-		w.noteWrites(count)
+		w.progress.noteWrites(count)
 	}
 }
 
@@ -139,23 +139,23 @@ func (operations) Wrote(count func() checkerclock.Writes) {
 func (operations) Undecided(t any, why string) bool {
 	w, ok := api.Public.World(t).(*World)
 	if ok {
-		w.noteUndecided(why)
+		w.progress.noteUndecided(why)
 	}
 	return ok
 }
 
-func (w *World) noteUndecided(why string) {
-	w.mu.Lock()
-	w.progress.undecided = cmp.Or(w.progress.undecided, why)
-	w.mu.Unlock()
-	w.logAsTest(why)
+func (p *progress) noteUndecided(why string) {
+	p.w.mu.Lock()
+	p.undecided = cmp.Or(p.undecided, why)
+	p.w.mu.Unlock()
+	p.w.logAsTest(why)
 }
 
 // increment adds one to a counter of the world. Only one goroutine runs at a time, but the race
 // detector does not know that.
-func (w *World) increment(counter *int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (p *progress) increment(counter *int) {
+	p.w.mu.Lock()
+	defer p.w.mu.Unlock()
 	*counter++
 }
 

@@ -18,9 +18,12 @@ import (
 
 const recoveredPanic = "recovered panic"
 
+// recoveries judges the panics from which the goroutines of a world recover.
+type recoveries struct{ w *World }
+
 // judgeRecovery is the kernel.Config.OnRecover of the world. It fails the world for a mistake of a program, such as a
 // nil pointer.
-func (w *World) judgeRecovery(value any, resumes string, printed bool) {
+func (r *recoveries) judgeRecovery(value any, resumes string, printed bool) {
 	_, isText := value.(string)
 	_, isFault := value.(interface{ Addr() uintptr })
 	switch {
@@ -33,9 +36,9 @@ func (w *World) judgeRecovery(value any, resumes string, printed bool) {
 	var stack kernel.Stack
 	isBug := false
 	kernel.Aside(func() {
-		n, stack = w.nodes.Current(), kernel.PanicStack()
+		n, stack = r.w.nodes.Current(), kernel.PanicStack()
 		switch calls := unwound(stack.Frames, resumes); {
-		case !w.judgesRecovery(n, stack):
+		case !r.judgesRecovery(n, stack):
 		case isText:
 			isBug = isWrongCall(calls)
 		default:
@@ -43,16 +46,16 @@ func (w *World) judgeRecovery(value any, resumes string, printed bool) {
 		}
 	})
 	if isBug {
-		w.failRecovery(n, []any{value}, stack)
+		r.failRecovery(n, []any{value}, stack)
 	}
 }
 
 // judgesRecovery reports whether a goroutine of a node, which may be nil, runs a program under test.
-func (w *World) judgesRecovery(n *node.Node, stack kernel.Stack) bool {
+func (r *recoveries) judgesRecovery(n *node.Node, stack kernel.Stack) bool {
 	isTest := n == nil || n.Client
 	switch {
-	case w.config.existing: // an ordinary test may provoke a panic, but not once the world has taken over its requests
-		return !isTest && !n.Server && w.suite.first != ""
+	case r.w.config.existing: // an ordinary test may provoke a panic, but not once the world has taken over its requests
+		return !isTest && !n.Server && r.w.suite.first != ""
 	case isTest: // it may provoke one too, but it may also serve the program's handlers, as with package httptest
 		return slices.ContainsFunc(stack.Frames, servesConnection)
 	}
@@ -119,7 +122,7 @@ func formatsValue(f kernel.Frame) bool {
 // refuseRecovery fails the world if the goroutine that logs is recovering from a panic; see Config.FailOnRecover.
 // A panic lasts until the deferred call that recovers has returned, so the goroutine still has its value and its
 // stack.
-func (w *World) refuseRecovery(n *node.Node) {
+func (r *recoveries) refuseRecovery(n *node.Node) {
 	values := kernel.Panics()
 	if len(values) == 0 {
 		return
@@ -129,14 +132,16 @@ func (w *World) refuseRecovery(n *node.Node) {
 	mistake := slices.ContainsFunc(values, node.IsMistake)
 	switch {
 	case text == "net/http: abort Handler": // that is how a handler drops its connection
-	case !serves && (!mistake || w.config.PanicIsCrash): // the panic may be a way to unwind, or may be about to end the process
+	// the panic may be a way to unwind, or may be about to end the process
+	case !serves && (!mistake || r.w.config.PanicIsCrash):
 	case n.BlamesDisk(errors.New(text), values...):
 	default:
-		w.failRecovery(n, values, stack)
+		r.failRecovery(n, values, stack)
 	}
 }
 
-func (w *World) failRecovery(n *node.Node, values []any, stack kernel.Stack) {
+func (r *recoveries) failRecovery(n *node.Node, values []any, stack kernel.Stack) {
+	w := r.w
 	message := node.PanicText(values)
 	if n != nil {
 		message = fmt.Sprintf("node %s: %s", n.Name, message)

@@ -214,7 +214,7 @@ func scriptOf(t pool.Task) (script *serial.Script) {
 // reference returns the result of a world that has followed a script, or nil. A failure after the script's end does not
 // count, since it comes from the test's own checks, which other worlds have too.
 func (o *outcome) reference() *serial.Reference {
-	result, mask := o.world.serial.reference, o.world.secrets().Mask
+	result, mask := o.world.serial.reference, o.world.masking.secrets().Mask
 	if o.world.config.suite != nil {
 		result = o.referenceOfSuite()
 	}

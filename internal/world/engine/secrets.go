@@ -12,35 +12,42 @@ import (
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
-// Secrets are masked after a world has ended, in what is told about it. So no hash depends on the masks.
+// masking collects the places where a world may have secrets. They are masked after it has ended, in what is told
+// about it, so no hash depends on the masks.
+type masking struct {
+	w *World
 
-func (w *World) addSettings(settings ...string) {
+	settings []string // see control.World.AddSettings
+	printed  [][]any  // see notePrinted
+}
+
+func (m *masking) addSettings(settings ...string) {
 	kernel.Unmarked(0, func() {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.settings = append(w.settings, settings...)
+		m.w.mu.Lock()
+		defer m.w.mu.Unlock()
+		m.settings = append(m.settings, settings...)
 	})
 }
 
 // secrets returns the secret values among the variables, the arguments and the log of a world that has ended.
-func (w *World) secrets() *secrets.Set {
-	public := []string{w.Name(), source.TestPackage()}
-	for _, n := range w.nodes.All() {
+func (m *masking) secrets() *secrets.Set {
+	public := []string{m.w.Name(), source.TestPackage()}
+	for _, n := range m.w.nodes.All() {
 		public = append(public, n.Name)
 		if c := container.Of(n); c != nil {
 			public = append(public, c.Aliases...)
 		}
 	}
-	settings := slices.Concat(w.allSettings(), os.Environ())
+	settings := slices.Concat(m.allSettings(), os.Environ())
 	slices.Sort(settings)
-	known, log := secrets.NewSet(slices.Compact(settings), public), strings.Join(w.lines, "\n")
+	known, log := secrets.NewSet(slices.Compact(settings), public), strings.Join(m.w.lines, "\n")
 	return known.With(secrets.Generated(log, known.Find(log)))
 }
 
 // allSettings returns the variables and the command lines of a world that has ended; see control.World.AddSettings.
-func (w *World) allSettings() []string {
-	settings := slices.Clone(w.settings)
-	for _, n := range w.nodes.All() {
+func (m *masking) allSettings() []string {
+	settings := slices.Clone(m.settings)
+	for _, n := range m.w.nodes.All() {
 		settings = append(settings, control.CommandLine(n.Args()))
 		if p := n.Process(); p.System != nil { // it may have set variables itself, from a .env file
 			settings = append(settings, p.System.Environ()...)
@@ -63,7 +70,7 @@ func (o *outcome) maskSecrets() {
 	if o.failure == nil && !o.world.skipped {
 		return
 	}
-	o.secrets = o.world.allSecrets()
+	o.secrets = o.world.masking.allSecrets()
 	if f := o.failure; f != nil {
 		f.Key = f.key() // the world has not seen the masks
 		o.secrets = o.secrets.With(f.secretCells(o.secrets))

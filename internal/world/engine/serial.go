@@ -24,6 +24,8 @@ import (
 
 // serialWorld is a world's part in that. Only the test's function uses it.
 type serialWorld struct {
+	w *World
+
 	// These are set before the world begins. A reference has a script, and any other world has a
 	// scenario once the test's requests are known.
 	references *references
@@ -77,7 +79,7 @@ func (c serialControl) Begin(listed serial.Workload) (variation int, settle time
 	if reason := s.references.refusal(); reason != "" {
 		w.refuse(reason)
 	}
-	w.watchFiles()
+	w.stores.watchFiles()
 	if s.script != nil {
 		return s.script.Variation, s.script.Settle
 	}
@@ -99,7 +101,7 @@ func (c serialControl) Plan() (*serial.Scenario, *serial.Script) {
 	s := &c.w.serial
 	s.usedSteps = true
 	if s.script == nil && s.references.suite == nil {
-		c.w.checkWorking()
+		c.w.serial.checkWorking()
 	}
 	return s.scenario, s.script
 }
@@ -118,7 +120,7 @@ func (c serialControl) Deliver(r *serial.Reference) { c.w.serial.reference = r }
 
 func (c serialControl) Targets() (nodes []api.Node) {
 	for _, n := range c.w.usualVictims() {
-		if n.IsExternal() || !c.w.storageOf(n).Outside {
+		if n.IsExternal() || !c.w.stores.storageOf(n).Outside {
 			nodes = append(nodes, nodeOf(n))
 		}
 	}
@@ -130,13 +132,13 @@ func (c serialControl) Mark(phase faults.Phase) {
 	switch phase {
 	case faults.Storming:
 		if w.config.suite != nil && w.input.Faults == nil && c.databases() != nil { // SQLite is called under a lock
-			w.injector.SurveyRequestLocks()
+			w.injector.Surveyor.SurveyRequestLocks()
 		}
 		for _, n := range w.nodes.All() {
-			if storage := w.storageOf(n); storage.Transactional {
-				w.injector.Transactional = append(w.injector.Transactional, n.Name)
+			if storage := w.stores.storageOf(n); storage.Transactional {
+				w.injector.Surveyor.Transactional = append(w.injector.Surveyor.Transactional, n.Name)
 			} else if storage.Outside || n.IsExternal() {
-				w.injector.Outsiders = append(w.injector.Outsiders, n.Name)
+				w.injector.Surveyor.Outsiders = append(w.injector.Surveyor.Outsiders, n.Name)
 			}
 		}
 	case faults.Requesting:
@@ -148,7 +150,7 @@ func (c serialControl) Mark(phase faults.Phase) {
 	case faults.Resuming:
 		times.Final = cmp.Or(times.Final, w.Elapsed())
 	}
-	kernel.Aside(func() { w.injector.Enter(phase) })
+	kernel.Aside(func() { w.injector.Surveyor.Enter(phase) })
 }
 
 func (c serialControl) Watch() {
@@ -181,7 +183,7 @@ func (c serialControl) HasHold() bool {
 }
 
 func (c serialControl) Stagger()             { c.w.nodes.Stagger() }
-func (c serialControl) Interruptions() int   { return c.w.interruptions() }
+func (c serialControl) Interruptions() int   { return c.w.serial.interruptions() }
 func (c serialControl) Faults() int          { return c.w.injector.Count() }
 func (c serialControl) Lasting() func() bool { return c.w.injector.Lasting() }
 
@@ -219,7 +221,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 		}
 		f := c.failureOf(found, waited)
 		if first != nil {
-			w.addAnomalies(first, f)
+			w.accepted.addAnomalies(first, f)
 			continue
 		}
 		w.failWith(f)
@@ -232,7 +234,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 // failureOf returns the failure for a finding. If the baseline has a part of that, the message begins with the rest.
 func (c serialControl) failureOf(found serial.Finding, waited string) *failure {
 	kernel.Unmarked(0, func() {
-		found.Anomalies = c.w.withPowerFailure(found.Anomalies...)
+		found.Anomalies = c.w.serial.withPowerFailure(found.Anomalies...)
 		found.FocusOn(samebug.Subtract(found.Anomalies, c.w.accepted.baseline.Findings()))
 	})
 	return &failure{

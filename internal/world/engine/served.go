@@ -10,11 +10,10 @@ import (
 )
 
 // clientsDid returns what the clients of a world have got done. The world is over.
-func (w *World) clientsDid() results.Clients {
-	p := &w.progress
+func (p *progress) clientsDid() results.Clients {
 	c := results.Clients{Failed: p.declined, Unknown: max(p.called-p.answered-p.declined, 0)}
-	c.NoneBegan = w.clients.count > 0 && !w.clients.began.Load()
-	for _, heard := range w.heardByClients() {
+	c.NoneBegan = p.w.clients.count > 0 && !p.w.clients.began.Load()
+	for _, heard := range p.heardByClients() {
 		c.Dialled += heard.Dialled
 		c.Heard += heard.Answered
 		c.Datagrams += heard.Datagrams
@@ -27,13 +26,14 @@ func (w *World) clientsDid() results.Clients {
 		}
 	}
 	if c.Astray != "" {
-		c.Listening = w.firstServer()
+		c.Listening = p.firstServer()
 	}
 	return c
 }
 
 // heardByClients returns what each client has got from the network.
-func (w *World) heardByClients() (all []hooks.Heard) {
+func (p *progress) heardByClients() (all []hooks.Heard) {
+	w := p.w
 	for _, n := range w.nodes.All() {
 		if n.Client && n.Host != nil {
 			all = append(all, hooks.OfHost(n.Host).Heard())
@@ -49,13 +49,13 @@ func (w *World) heardByClients() (all []hooks.Heard) {
 }
 
 // firstServer returns an address at which a node has listened for connections, or "".
-func (w *World) firstServer() string {
-	for _, n := range w.nodes.All() {
+func (p *progress) firstServer() string {
+	for _, n := range p.w.nodes.All() {
 		if n.Client || n.Host == nil {
 			continue
 		}
 		ports := hooks.OfHost(n.Host).Heard().Listened
-		switch i := slices.IndexFunc(ports, func(p hooks.Port) bool { return !p.UDP }); {
+		switch i := slices.IndexFunc(ports, func(port hooks.Port) bool { return !port.UDP }); {
 		case i < 0:
 		case ports[i].Loopback:
 			return fmt.Sprintf("localhost:%d on %s", ports[i].Number, n.Name)

@@ -109,7 +109,7 @@ func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 	if len(last) == 0 {
 		b.WriteString("    none\n")
 	}
-	return w.allSecrets().Mask(strings.TrimSuffix(b.String(), "\n"))
+	return w.masking.allSecrets().Mask(strings.TrimSuffix(b.String(), "\n"))
 }
 
 // byNode orders goroutines: the world's own, then those of the nodes, as these were added.

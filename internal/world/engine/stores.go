@@ -15,6 +15,8 @@ import (
 
 // stores are the places in which the nodes of a world keep data, for workload.Serial.
 type stores struct {
+	w *World
+
 	mu      turn.Lock
 	added   map[string]control.Storage // of the nodes without a container
 	opened  map[string]control.Store   // by node
@@ -41,11 +43,11 @@ func (s *stores) locked(f func()) {
 	})
 }
 
-func (w *World) storageOf(n *node.Node) (storage control.Storage) {
+func (s *stores) storageOf(n *node.Node) (storage control.Storage) {
 	if c := container.Of(n); c != nil {
 		return c.Storage
 	}
-	w.stores.locked(func() { storage = w.stores.added[n.Name] })
+	s.locked(func() { storage = s.added[n.Name] })
 	return storage
 }
 
@@ -63,10 +65,9 @@ func (s *stores) noteDatabase(node, file string, data []byte, off int64) {
 }
 
 // watchFiles notes from now on which nodes write files that are not read.
-func (w *World) watchFiles() {
-	s := &w.stores
+func (s *stores) watchFiles() {
 	s.locked(func() { s.writers = make(map[string]bool) })
-	worldControl{w}.Watch(control.Watcher{Writes: func(node, file string, _ []byte, _ int64) {
+	worldControl{s.w}.Watch(control.Watcher{Writes: func(node, file string, _ []byte, _ int64) {
 		s.locked(func() {
 			if !slices.ContainsFunc(s.sqlite, func(d *sqlite.Database) bool { return d.Has(file) }) {
 				s.writers[node] = true
@@ -81,7 +82,7 @@ func (c serialControl) Stores() map[string][]control.Store {
 		w.stores.opened = make(map[string]control.Store)
 	}
 	for _, n := range w.nodes.Servers() {
-		storage := w.storageOf(n)
+		storage := w.stores.storageOf(n)
 		if storage.Open == nil {
 			continue
 		}
@@ -112,7 +113,7 @@ func (c serialControl) Unread() (all []string) {
 	w.stores.locked(func() { writers = maps.Clone(w.stores.writers) })
 	for _, n := range w.nodes.Servers() {
 		switch described := container.Of(n); {
-		case w.storageOf(n).Open != nil, described != nil && (described.Sink || described.Finished()):
+		case w.stores.storageOf(n).Open != nil, described != nil && (described.Sink || described.Finished()):
 		case n.Server || n.IsExternal():
 			all = append(all, n.Name)
 		case writers[n.Name]:

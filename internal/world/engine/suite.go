@@ -29,6 +29,8 @@ import (
 
 // suiteWorld is a world's part in that.
 type suiteWorld struct {
+	w *World
+
 	seed  uint64 // of its case's schedule
 	start func(test string, flags ...string) *Node
 	begin func(survey *serial.Script)
@@ -88,42 +90,42 @@ func (c suiteControl) Start(begin func(survey *serial.Script)) (exited <-chan st
 	if s.script == nil && s.named == nil {
 		c.LeaveOut("there is no request")
 	}
-	w.watchFiles()
+	w.stores.watchFiles()
 	w.suite.begin = begin
 	// With one subtest at a time, no other is in the middle of its work when the test stands still.
 	return w.suite.start("Test.*", "-test.parallel=1").node.Process().Exited
 }
 
 // chooseTest is called when TestMain has done its work, which all tests can therefore share.
-func (w *World) chooseTest() string {
+func (s *suiteWorld) chooseTest() string {
 	kernel.Aside(func() {
-		w.branch.offer()
-		w.suite.test = w.serial.beginning().Test
-		if script := w.serial.script; script != nil && script.IsSurvey() {
-			w.suite.begin(script)
+		s.w.branch.offer()
+		s.test = s.w.serial.beginning().Test
+		if script := s.w.serial.script; script != nil && script.IsSurvey() {
+			s.begin(script)
 		} else {
-			w.suite.begin(nil)
+			s.begin(nil)
 		}
 	})
-	return w.suite.test
+	return s.test
 }
 
 func (c suiteControl) WatchCalls(f func(api.Node, *site.Path)) { c.w.suite.calls = f }
 
 // noteSuiteCall is called for each call of the world's disks and sockets.
-func (w *World) noteSuiteCall(call *site.Call) {
-	if w.suite.calls == nil || !slices.Contains([]string{site.Request, site.Write, site.Sync}, call.Kind) {
+func (s *suiteWorld) noteSuiteCall(call *site.Call) {
+	if s.calls == nil || !slices.Contains([]string{site.Request, site.Write, site.Sync}, call.Kind) {
 		return
 	}
 	kernel.Aside(func() {
 		_, path := site.Here(call.Kind)
-		w.suite.calls(worldControl{w}.CurrentNode(), path)
+		s.calls(worldControl{s.w}.CurrentNode(), path)
 	})
 }
 
 func (c suiteControl) IsProgram(on api.Node) bool {
 	n, ok := on.(*Node)
-	return ok && !n.node.Server && !n.node.IsExternal() && !c.w.storageOf(n.node).Outside
+	return ok && !n.node.Server && !n.node.IsExternal() && !c.w.stores.storageOf(n.node).Outside
 }
 
 func (c suiteControl) StopsAt(id string) (stops bool) {
@@ -199,21 +201,19 @@ func (c suiteControl) Go(n api.Node, draw uint64, f func()) {
 
 // overtaxesTest reports whether a failure may only be due to an existing test, which has no restarts and was not
 // written for faults. The world has ended.
-func (w *World) overtaxesTest(f *failure) bool {
-	s := &w.serial
+func (s *serialWorld) overtaxesTest(f *failure) bool {
 	switch {
 	case f == nil, s.script != nil, !s.named.HasTest():
 		return false
 	case len(s.named.Requests()) == 1: // a write has failed, which a handler has to notice, and to survive
 		return f.Anomalies == nil && f.Property != recoveredPanic
 	}
-	return s.scenario != nil && w.interruptions() > 0
+	return s.scenario != nil && s.interruptions() > 0
 }
 
 // leaveOutUnfitPair leaves out the pair of an ended world if it does not even work serially, and reports whether it
 // did. Such a world sends neither request. If it has failed, as by a panic in the background, then no race is to blame.
-func (w *World) leaveOutUnfitPair() bool {
-	s := &w.serial
+func (s *serialWorld) leaveOutUnfitPair() bool {
 	if s.script != nil || s.scenario == nil || s.scenario.LeftOut == "" {
 		return false
 	}
@@ -235,10 +235,10 @@ func (w *World) endEarly() {
 }
 
 // adaptToSuite changes some hooks, so that the world chooses its test, and the failures of that test fail nothing.
-func (w *World) adaptToSuite(h *testHooks) {
-	h.choose = w.chooseTest
+func (s *suiteWorld) adaptToSuite(h *testHooks) {
+	h.choose = s.chooseTest
 	h.failed = func() bool { return false }
-	h.fail = func(message string, _ runtime.Frame) { w.suite.complaint = cmp.Or(w.suite.complaint, message) }
+	h.fail = func(message string, _ runtime.Frame) { s.complaint = cmp.Or(s.complaint, message) }
 	h.end = func() {}
 }
 
@@ -256,7 +256,7 @@ func (o *outcome) referenceOfSuite() *serial.Reference {
 	case w.skipped:
 		failure = "it is skipped: " + o.skipReason()
 	}
-	r.Failure = source.Shorten(strings.Join(strings.Fields(w.secrets().Mask(failure)), " "), 300, 0)
+	r.Failure = source.Shorten(strings.Join(strings.Fields(w.masking.secrets().Mask(failure)), " "), 300, 0)
 	if r.Responses == nil {
 		r.Responses = make([]serial.Response, len(script.Steps))
 	}

@@ -19,7 +19,7 @@ func (w *World) T() *testing.T {
 		kernel.Unmarked(0, func() {
 			hooks := w.testHooks()
 			if w.config.suite != nil {
-				w.adaptToSuite(hooks)
+				w.suite.adaptToSuite(hooks)
 			}
 			w.t = newT(w.outer, hooks)
 		})
@@ -60,7 +60,8 @@ func (w *World) testHooks() *testHooks {
 		},
 		failed: w.failsTest,
 		fail: func(message string, at runtime.Frame) {
-			if message == "" && w.repeatsFailure() { // package testing calls Fail after each message, also an accepted one
+			// package testing calls Fail after each message, also an accepted one
+			if message == "" && w.accepted.repeatsFailure() {
 				return
 			}
 			w.failCheck(cmp.Or(strings.TrimSuffix(message, "\n"), markedAsFailed), &at)

@@ -59,16 +59,19 @@ func (p *program) judge(o *outcome) *failure {
 			"(Config.Watchdog; set Config.Preempt to preempt it instead)%s", p.config.Watchdog, stacks())
 	case kernel.StepLimit:
 		f.Property = "step limit"
-		f.Message = fmt.Sprintf("%d scheduling decisions were made without the test ending (Config.MaxSteps)%s", o.result.Steps, stacks())
+		f.Message = fmt.Sprintf("%d scheduling decisions were made without the test ending (Config.MaxSteps)%s",
+			o.result.Steps, stacks())
 	case kernel.TimeLimit:
 		f.Property = "time limit"
-		f.Message = fmt.Sprintf("virtual time reached %v without the test ending (Config.MaxTime)%s", p.config.MaxTime, stacks())
+		f.Message = fmt.Sprintf("virtual time reached %v without the test ending (Config.MaxTime)%s", p.config.MaxTime,
+			stacks())
 	case kernel.RealLimit:
 		f.Property = "real-time limit"
 		f.Message = fmt.Sprintf("the world took more than %v of real time (Config.MaxReal)%s", p.config.MaxReal, stacks())
 	case kernel.MemoryLimit:
 		f.Property = "memory limit"
-		f.Message = fmt.Sprintf("the heap of the process grew beyond %d MB (Config.MaxMemory)%s", p.config.MaxMemory>>20, stacks())
+		f.Message = fmt.Sprintf("the heap of the process grew beyond %d MB (Config.MaxMemory)%s",
+			p.config.MaxMemory>>20, stacks())
 	case kernel.Overflow:
 		o.world.overflowed(f, o.result.Stacks)
 	case kernel.Diverged:

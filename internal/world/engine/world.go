@@ -46,15 +46,16 @@ type World struct {
 	recorder   *record.Recorder   // nil unless all events are kept
 	compared   *record.Comparison // nil unless two runs are compared
 
-	work      workload
-	checks    checks
-	weakened  weakened
-	helpers   helpers
-	histories histories
-	databases databases
-	stores    stores
-	serial    serialWorld
-	suite     suiteWorld
+	work       workload
+	checks     checks
+	weakened   weakened
+	helpers    helpers
+	histories  histories
+	databases  databases
+	stores     stores
+	serial     serialWorld
+	suite      suiteWorld
+	recoveries recoveries
 
 	checksInput bool         // see worker.Options.Check
 	breakAt     uint64       // see breakFrom
@@ -70,17 +71,16 @@ type World struct {
 	versions    map[string]api.Boot
 	disks       *disk.Options // nil unless SetDisks has chosen them
 	trusted     []byte        // see control.World.Trust
-	settings    []string      // see control.World.AddSettings
 	clients     clients
 	idle        idle
 	integration integration
 	real        realPrograms
 	progress    progress
 	accepted    acceptance
+	masking     masking
 
 	t            *testing.T // see T; nil until it is asked for
 	lines        []string   // what was logged, for a report
-	printed      [][]any    // see notePrinted
 	redraws      []string   // values of the input that were drawn again
 	surroundings string     // see surround
 	refused      string     // see control.World.Refuse
@@ -111,6 +111,7 @@ func newWorld(config testConfig, input plan.Case, outer *testing.T, keep int) *W
 		roles:    make(map[string]api.Role),
 		versions: make(map[string]api.Boot),
 	}
+	w.adoptParts()
 	w.handle = api.Public.NewWorld(w)
 	w.log = trace.NewLog(keep, w.stamp)
 	w.injector = faults.NewInjector(cluster{w}, w.key, w.log)
@@ -124,6 +125,21 @@ func newWorld(config testConfig, input plan.Case, outer *testing.T, keep int) *W
 		w.recorder = record.New(w.nodes, w.log)
 	}
 	return w
+}
+
+// adoptParts tells the parts of a world which one they belong to.
+func (w *World) adoptParts() {
+	w.idle.w = w
+	w.progress.w = w
+	w.real.w = w
+	w.integration.w = w
+	w.databases.w = w
+	w.serial.w = w
+	w.suite.w = w
+	w.stores.w = w
+	w.accepted.w = w
+	w.masking.w = w
+	w.recoveries.w = w
 }
 
 // begin makes what has to be made inside the world.
@@ -259,7 +275,7 @@ func (w *World) Run(d time.Duration) {
 	}
 	w.injector.TestWaits(d)
 	kernel.Sleep(d)
-	w.awaitFailover()
+	w.databases.awaitFailover()
 	w.renewClients()
 }
 
@@ -280,7 +296,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	patience := w.input.Haste.Patience(name, within)
 	endTimeout := w.injector.TestTimeout(patience)
 	defer endTimeout()
-	waited := w.stopwatch()
+	waited := w.databases.stopwatch()
 	limit := cmp.Or(2*max(within, 0), time.Second)
 	pause := max(within/100, 1)
 	at := place.Caller()
@@ -290,7 +306,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 		defer w.mu.Unlock()
 		blocked = kernel.AfterFunc(limit, func() {
 			if left := limit - waited(); left > 0 {
-				_, outage, _ := w.downtime()
+				_, outage, _ := w.databases.downtime()
 				w.mu.Lock()
 				defer w.mu.Unlock()
 				blocked.Reset(left + outage)
@@ -306,26 +322,26 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 		err := f()
 		if err == nil {
 			w.log.Add(trace.PropertyHeld, "", name)
-			w.recovered(name, wasFalse, began, pause)
+			w.progress.recovered(name, wasFalse, began, pause)
 			return
 		}
 		if waited() >= patience {
 			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), err, patience, at)
 		}
-		_, outage, _ := w.downtime()
+		_, outage, _ := w.databases.downtime()
 		kernel.Sleep(max(pause, min(outage, time.Second)))
 	}
 }
 
 // Log implements [api.World].
 func (w *World) Log(args ...any) {
-	w.notePrinted(args...)
+	w.masking.notePrinted(args...)
 	w.logAsTest(strings.TrimSuffix(fmt.Sprintln(args...), "\n"))
 }
 
 // Logf implements [api.World].
 func (w *World) Logf(format string, args ...any) {
-	w.notePrinted(args...)
+	w.masking.notePrinted(args...)
 	w.logAsTest(fmt.Sprintf(format, args...))
 }
 
@@ -383,7 +399,7 @@ func (w *World) Name() string { return w.outer.Name() }
 
 // Failed implements [api.World].
 func (w *World) Failed() bool {
-	w.noteAcceptedHere() // FailNow may follow
+	w.accepted.noteAcceptedHere() // FailNow may follow
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.failure != nil || w.accepted.occurred
@@ -416,7 +432,7 @@ func (w *World) FailNow() {
 	if w.over.Load() {
 		w.outer.FailNow()
 	}
-	if !w.repeatsFailure() {
+	if !w.accepted.repeatsFailure() {
 		w.failCheck(failNowCalled, nil)
 	}
 	w.endAtFailure()
@@ -453,18 +469,18 @@ func (w *World) failWith(f *failure) {
 		w.outer.Fail()
 		return
 	}
-	if w.isAfterTheEnd(f) {
+	if w.idle.isAfterTheEnd(f) {
 		return
 	}
 	f.Refusal = f.Refusal || w.passesOnRefusal(f.Message, kernel.Panics())
 	if f.args != nil {
-		w.dropAccepted(f)
+		w.accepted.dropAccepted(f)
 		f.problem = problemIn(f.args...)
 	}
-	w.describeAnomaly(f)
+	w.serial.describeAnomaly(f)
 	w.noteGist(f)
-	if w.accepts(f) {
-		w.noteAcceptedHere()
+	if w.accepted.accepts(f) {
+		w.accepted.noteAcceptedHere()
 		w.log.Add(trace.LogLine, "", "accepted: "+(&results.Failure{Property: f.Property, Message: f.Message}).Title())
 		return
 	}

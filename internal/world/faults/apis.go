@@ -78,13 +78,13 @@ const (
 
 // NoteDelivery tells the survey that a server has received a whole request or mail, on the connection from a port. The
 // caller is inside kernel.Aside.
-func (in *Injector) NoteDelivery(server string, clientPort uint16, onlyReads bool) {
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	if in.survey == nil {
+func (sv *Surveyor) NoteDelivery(server string, clientPort uint16, onlyReads bool) {
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	if sv.survey == nil {
 		return
 	}
-	c := in.survey.lastRequest(server, clientPort)
+	c := sv.survey.lastRequest(server, clientPort)
 	if c == nil {
 		return
 	}
@@ -93,7 +93,7 @@ func (in *Injector) NoteDelivery(server string, clientPort uint16, onlyReads boo
 		c.delivery = deliveredRead
 	}
 	c.answer = nil // an earlier one was no response to this request
-	in.survey.unanswered[connection{c.Node, clientPort}] = c
+	sv.survey.unanswered[connection{c.Node, clientPort}] = c
 	for earlier := c; earlier != nil && !earlier.besideDelivery; earlier = earlier.before {
 		earlier.besideDelivery = true
 	}
@@ -135,24 +135,24 @@ func (s *survey) deliveringLines() map[string]bool {
 
 // maySweep reports whether a sweep tries a kind of error at a delivered request. A node that is not marked as external
 // refuses only what its handler refuses, unless the storm names that kind, because released tests rely on that.
-func (in *Injector) maySweep(kind string, c *surveyedCall) bool {
+func (pl *Planner) maySweep(kind string, c *surveyedCall) bool {
 	storm := &c.storm.storm
-	if !storm.aims(kind) || !in.cluster.CanErr(c.peer, kind) {
+	if !storm.aims(kind) || !pl.in.cluster.CanErr(c.peer, kind) {
 		return false
 	}
 	if kind == ErrorAfterWork {
 		return c.delivery == deliveredWrite
 	}
-	return in.cluster.IsExternal(c.peer) || slices.Contains(storm.Kinds, kind)
+	return pl.in.cluster.IsExternal(c.peer) || slices.Contains(storm.Kinds, kind)
 }
 
 // apiFaults returns the errors with which the peer of a call can respond to it.
-func (in *Injector) apiFaults(c *surveyedCall) (list []SweptFault) {
+func (pl *Planner) apiFaults(c *surveyedCall) (list []SweptFault) {
 	if c.delivery == undelivered {
 		return nil
 	}
 	for _, st := range apiStrikes {
-		if !in.maySweep(st.kind, c) {
+		if !pl.maySweep(st.kind, c) {
 			continue
 		}
 		f := SweptFault{Effect: st.effect, At: c.at}
@@ -162,7 +162,7 @@ func (in *Injector) apiFaults(c *surveyedCall) (list []SweptFault) {
 			f.Params = []Param{{"times", "1"}}
 			f.For = min(f.For, arrivalTime)
 		}
-		if when, ok := in.survey.moment(c, c.storm); ok {
+		if when, ok := pl.survey.moment(c, c.storm); ok {
 			f.When = when
 			list = append(list, f)
 		}

@@ -106,36 +106,36 @@ func (l *callLog) add(c *reached) {
 }
 
 // NoteCalls has the injector keep what NotedCalls returns. It is called before the world begins.
-func (in *Injector) NoteCalls() { in.calls = &callLog{times: make(map[callSite][]time.Duration)} }
+func (sv *Surveyor) NoteCalls() { sv.calls = &callLog{times: make(map[callSite][]time.Duration)} }
 
 // NotedCalls returns the calls at which a storm could have injected a fault, if NoteCalls was called. The world has
 // ended.
-func (in *Injector) NotedCalls() (all []Calls) {
-	if in.calls == nil {
+func (sv *Surveyor) NotedCalls() (all []Calls) {
+	if sv.calls == nil {
 		return nil
 	}
-	for _, fd := range in.feeds {
+	for _, fd := range sv.in.feeds {
 		for i := range fd.storms {
-			all = append(all, in.callsDuring(fd, &fd.storms[i])...)
+			all = append(all, sv.callsDuring(fd, &fd.storms[i])...)
 		}
 	}
 	return all
 }
 
 // callsDuring returns the calls at which one storm of a feed could have injected a fault.
-func (in *Injector) callsDuring(fd *feed, storm *Storm) (all []Calls) {
-	g := &generator{in: in, storm: *storm, call: fd.call}
+func (sv *Surveyor) callsDuring(fd *feed, storm *Storm) (all []Calls) {
+	g := &generator{in: sv.in, storm: *storm, call: fd.call}
 	var until time.Duration
 	if storm.Duration > 0 {
 		until = fd.began + storm.Duration
 	}
 	end := min(cmp.Or(until, math.MaxInt64), cmp.Or(fd.calledOff, math.MaxInt64))
-	for _, s := range in.calls.sites {
-		times := timesBetween(in.calls.times[s], fd.began, end)
+	for _, s := range sv.calls.sites {
+		times := timesBetween(sv.calls.times[s], fd.began, end)
 		if len(times) == 0 || !slices.Contains(storm.Nodes, s.node) {
 			continue
 		}
-		c := Calls{Name: in.calls.name(s), Peer: s.peer, At: times, From: fd.began, Until: until}
+		c := Calls{Name: sv.calls.name(s), Peer: s.peer, At: times, From: fd.began, Until: until}
 		for _, st := range narrowStrikes {
 			if f, ok := g.narrowFault(s, &st); ok {
 				f.When = c.Name

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
@@ -35,13 +36,15 @@ func TestOnlyAStormsOwnFaultsAreTiedToCalls(t *testing.T) {
 		{Storm{Nodes: []string{"c"}, Without: []string{"pause"}}, nil},
 	} {
 		in := &Injector{cluster: withExternal{name: "c"}, feeds: []*feed{{storms: []Storm{test.storm}}}}
-		in.NoteCalls()
+		in.Surveyor.in = in
+		in.Surveyor.NoteCalls()
 		stack := &site.Stack{Funcs: []string{"wal.Append"}}
 		for i, node := range []string{"a", "b", "c", "a", "b", "c"} {
-			in.calls.add(&reached{Caller: Caller{Node: node}, Call: site.Call{Kind: site.Write}, stack: stack, at: time.Duration(i)})
+			in.Surveyor.calls.add(&reached{Caller: Caller{Node: node}, Call: site.Call{Kind: site.Write}, stack: stack,
+				at: time.Duration(i)})
 		}
 		var got []string
-		for _, c := range in.NotedCalls() {
+		for _, c := range in.Surveyor.NotedCalls() {
 			got = append(got, Texts(c.FaultsAt(c.At[0], nil))...)
 			if len(c.At) != 2 {
 				t.Errorf("%s has the times %v; want two", c.Name, c.At)

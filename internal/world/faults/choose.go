@@ -133,7 +133,7 @@ type task struct {
 }
 
 // FollowBranches lets the survey see when the program takes a branch for the first time.
-func (in *Injector) FollowBranches(b *kernel.Branches) { in.survey.sequence.branches = b }
+func (sv *Surveyor) FollowBranches(b *kernel.Branches) { sv.survey.sequence.branches = b }
 
 // add is called on the goroutine that makes a call.
 func (s *sequence) add(c *surveyedCall) {

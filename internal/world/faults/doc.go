@@ -64,8 +64,8 @@
 //
 // # Sweeps
 //
-// A sweep tries each fault at each call site, one in each world. For that, an injector can note the
-// calls that are made while the storms last (survey.go). Once the world has ended, it lists the faults
-// that can happen at those calls, as lines for a plan (sweep.go). Package sweep runs the worlds.
+// A sweep tries each fault at each call site, one in each world. For that, a [Surveyor] notes the
+// calls that are made while the storms last (survey.go). Once the world has ended, a [Planner] lists the
+// faults that can happen at those calls, as lines for a plan (sweep.go). Package sweep runs the worlds.
 // The same notes say at which site a fault has struck, and which sites lie around it (window.go).
 package faults

@@ -54,8 +54,8 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 			f.Inject++
 		}
 	}
-	if in.survey != nil {
-		in.survey.scripted = append(in.survey.scripted, lines...)
+	if in.Surveyor.survey != nil {
+		in.Surveyor.survey.scripted = append(in.Surveyor.survey.scripted, lines...)
 	}
 	for i := range storms {
 		if err := fd.begin(i); err != nil {

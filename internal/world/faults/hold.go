@@ -57,7 +57,7 @@ func (in *Injector) atPoint(v kernel.Visit) time.Duration {
 	// The path alone is the same for all locks that a library takes for one line of the user's code.
 	key := fmt.Sprintf("%s+%d %s", stack.Funcs[0], stack.Offsets[0], path.Key)
 	place := &site.Path{Key: key, Text: pointName(stack), Callers: path.Callers}
-	in.noteStruckAt(*f, f.Groups, place)
+	in.Surveyor.noteStruckAt(*f, f.Groups, place)
 	if in.idles(*f) {
 		return 0
 	}
@@ -72,11 +72,11 @@ func (in *Injector) dueHold(v kernel.Visit, stack *site.Stack, path *site.Path) 
 	node := in.cluster.Owner(v.Group)
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()
-	if in.locks != nil {
-		in.locks.add(v, stack, in.now())
+	if in.Surveyor.locks != nil {
+		in.Surveyor.locks.add(v, stack, in.now())
 	}
-	if in.notesRequestLocks() {
-		in.noteRequestLock(node, v, stack, path)
+	if in.Surveyor.notesRequestLocks() {
+		in.Surveyor.noteRequestLock(node, v, stack, path)
 	}
 	for _, h := range in.holds {
 		if h.Groups[0][0] != stack.Funcs[0] || h.When.Of != "" && h.When.Of != node {

@@ -31,8 +31,8 @@ type Injector struct {
 	Idle string
 	// Sharing may be nil if no nodes share a disk.
 	Sharing Sharing
-	// Transactional and Outsiders name nodes for a sweep of workload.Serial; see control.Storage.
-	Transactional, Outsiders []string
+	// Surveyor looks on, and notes where faults could strike.
+	Surveyor Surveyor
 	// Observer has to be that of the world.
 	Observer kernel.Observer
 	// BeforeCall, unless it is nil, is called inside kernel.Aside before the injector looks at a call.
@@ -60,10 +60,9 @@ type Injector struct {
 	models   models
 	points   points
 	sites    sites
-	aimers   []*aimer // all that there have been; guarded by the lock of sites
-	calls    *callLog // nil unless NoteCalls was called; guarded likewise
-	survey   *survey  // nil unless Survey was called; guarded likewise
-	observation
+	aimers   []*aimer    // all that there have been; guarded by the lock of sites
+	holds    []*ambush   // that wait for their visits; guarded likewise
+	long     *longHolder // nil unless HoldLong was called; guarded likewise
 }
 
 // An Active fault is one that has begun.
@@ -100,7 +99,9 @@ func (a *Active) touch(where []simnet.Direction) []simnet.Direction {
 
 // NewInjector returns the injector of a world. It can be used once Start was called.
 func NewInjector(c Cluster, key prng.Key, log *trace.Log) *Injector {
-	return &Injector{cluster: c, key: key, log: log, same: make(map[string]uint64)}
+	in := &Injector{cluster: c, key: key, log: log, same: make(map[string]uint64)}
+	in.Surveyor.in = in
+	return in
 }
 
 // Start is called inside the world when it begins.
@@ -264,7 +265,7 @@ func (in *Injector) begin(f Fault, call *targetCall, key prng.Key, healed chan s
 	if over {
 		return
 	}
-	if in.noteStruck(f, groups); in.idles(f) {
+	if in.Surveyor.noteStruck(f, groups); in.idles(f) {
 		return
 	}
 	a.event = in.record(trace.FaultBegin, trace.None, &f)
@@ -354,7 +355,7 @@ func (in *Injector) HealAmong(names []string) {
 
 // callOff calls off the faults to come. It returns those that are active.
 func (in *Injector) callOff() []*Active {
-	in.sites.stop(in.survey)
+	in.sites.stop(in.Surveyor.survey)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.calm == 0 && len(in.feeds) > 0 {

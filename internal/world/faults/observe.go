@@ -6,44 +6,54 @@ import (
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
-// An observation has what an injector learns from the runtime, beyond the calls of a program. The lock
-// of Injector.sites guards it.
-type observation struct {
-	holds  []*ambush    // that wait for their visits
+// A Surveyor notes what the program of a world does while storms last, such as its calls, its timers and its locks. It
+// changes no run, and notes only what it has been asked for. The lock of Injector.sites guards it.
+type Surveyor struct {
+	// Transactional and Outsiders name nodes for a sweep of workload.Serial; see control.Storage.
+	Transactional, Outsiders []string
+
+	in     *Injector
+	calls  *callLog     // nil unless NoteCalls was called
+	survey *survey      // nil unless Survey was called
 	clocks *clockSurvey // nil unless SurveyForSweep was called
-	timers *timerSurvey // likewise
-	locks  *lockSurvey  // likewise, and once a node has used its disk or the network
+	timers *timerSurvey // nil unless SurveyForSweep was called
+	locks  *lockSurvey  // nil unless SurveyForSweep has asked, and once a node has used its disk or the network
 	sleeps *sleepSurvey // nil unless SurveySleeps was called
-	long   *longHolder  // nil unless HoldLong was called
 
 	surveysLocks bool
 	onlyCalls    bool          // see SurveyCalls
 	requestLocks *requestLocks // nil until a storm of workload.Serial begins
 }
 
+// A Planner turns the notes on a world that has ended into the faults of a sweep.
+type Planner struct{ *Surveyor }
+
+// Planner returns the planner for the notes so far.
+func (sv *Surveyor) Planner() *Planner { return &Planner{sv} }
+
 // SurveyForSweep is Survey, and also notes the program's clocks and timeouts, and on request its locks
 // and channels. It is called before Start.
-func (in *Injector) SurveyForSweep(locks bool) {
-	in.Survey()
-	in.clocks, in.timers = new(clockSurvey), new(timerSurvey)
+func (sv *Surveyor) SurveyForSweep(locks bool) {
+	sv.Survey()
+	sv.clocks, sv.timers = new(clockSurvey), new(timerSurvey)
 	if locks {
-		in.locks = newLockSurvey()
+		sv.locks = newLockSurvey()
 	}
-	in.surveysLocks = locks
+	sv.surveysLocks = locks
 }
 
-// SurveyCalls is a cheaper [Injector.SurveyForSweep] for a world whose sweep has only stalls.
-func (in *Injector) SurveyCalls() {
-	in.SurveyForSweep(false)
-	in.onlyCalls = true
+// SurveyCalls is a cheaper [Surveyor.SurveyForSweep] for a world whose sweep has only stalls.
+func (sv *Surveyor) SurveyCalls() {
+	sv.SurveyForSweep(false)
+	sv.onlyCalls = true
 }
 
 // SurveyRequestLocks lets such a sweep have holds too. It is called before the phase Storming.
-func (in *Injector) SurveyRequestLocks() { in.surveysLocks = in.onlyCalls }
+func (sv *Surveyor) SurveyRequestLocks() { sv.surveysLocks = sv.onlyCalls }
 
 // startObserving is called inside kernel.Unmarked when the world begins.
 func (in *Injector) startObserving() {
-	if in.clocks != nil || in.sleeps != nil || in.long != nil {
+	if in.Surveyor.clocks != nil || in.Surveyor.sleeps != nil || in.long != nil {
 		in.setHooks()
 	}
 	if in.long != nil {
@@ -57,14 +67,14 @@ func (in *Injector) startObserving() {
 // setHooks asks the runtime for no more than is needed now, since each hook slows the world down.
 func (in *Injector) setHooks() {
 	var hooks kernel.Hooks
-	if in.locks != nil || len(in.holds) > 0 || in.notesRequestLocks() {
+	if in.Surveyor.locks != nil || len(in.holds) > 0 || in.Surveyor.notesRequestLocks() {
 		hooks.Point = in.atPoint
 	}
-	if in.clocks != nil && !in.onlyCalls {
-		hooks.Clock, hooks.Timeout = in.atClock, in.atTimeout
+	if in.Surveyor.clocks != nil && !in.Surveyor.onlyCalls {
+		hooks.Clock, hooks.Timeout = in.Surveyor.atClock, in.Surveyor.atTimeout
 	}
-	if in.sleeps != nil {
-		hooks.Wait = in.atWait
+	if in.Surveyor.sleeps != nil {
+		hooks.Wait = in.Surveyor.atWait
 	}
 	if in.long != nil {
 		hooks.Point, hooks.Wait = in.atLongHoldPoint, in.atLongHoldWait
@@ -73,14 +83,14 @@ func (in *Injector) setHooks() {
 }
 
 // observeCall notes that a node uses its disk or the network.
-func (in *Injector) observeCall(c *reached) {
-	if in.locks != nil {
-		in.locks = nil
-		in.setHooks()
+func (sv *Surveyor) observeCall(c *reached) {
+	if sv.locks != nil {
+		sv.locks = nil
+		sv.in.setHooks()
 	}
 	// A real program has no stack, and reads its clock without the runtime. It may do so at any call.
-	if in.clocks != nil && c.stack.Funcs == nil {
-		in.noteReading(c.Node, c.stack)
+	if sv.clocks != nil && c.stack.Funcs == nil {
+		sv.noteReading(c.Node, c.stack)
 	}
 }
 

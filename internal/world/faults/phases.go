@@ -19,18 +19,18 @@ const (
 )
 
 // Enter notes that a phase begins, unless a later one has. The caller is inside kernel.Aside.
-func (in *Injector) Enter(p Phase) {
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	if in.survey == nil || p <= in.survey.phase {
+func (sv *Surveyor) Enter(p Phase) {
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	if sv.survey == nil || p <= sv.survey.phase {
 		return
 	}
-	in.survey.phase = p
-	in.survey.hasJob = in.survey.hasJob || p == Working
-	if p == Storming && in.surveysLocks {
-		in.requestLocks = &requestLocks{visits: make(map[string]int)}
+	sv.survey.phase = p
+	sv.survey.hasJob = sv.survey.hasJob || p == Working
+	if p == Storming && sv.surveysLocks {
+		sv.requestLocks = &requestLocks{visits: make(map[string]int)}
 	}
-	in.setHooks()
+	sv.in.setHooks()
 }
 
 // Watch begins the storms of the first call of Inject again, but they draw no fault. So only a plan can have faults from

@@ -67,7 +67,7 @@ func (in *Injector) visit(point, node string) (fires bool) {
 	if !fires && !drawn || in.withholds(f) {
 		return false
 	}
-	in.noteStruck(f, f.Groups)
+	in.Surveyor.noteStruck(f, f.Groups)
 	in.note(f, drawn)
 	return true
 }

@@ -24,7 +24,9 @@ func (in *Injector) unused(f Fault) bool {
 
 // CanDefer reports whether a fault can join the plan after its call of Inject, up to the first call at f.When.At.
 // For that, the injector has to see all calls, as it does in a sweep.
-func (in *Injector) CanDefer(f Fault) bool { return f.When.Edge != 0 && in.clocks != nil && !in.Within }
+func (in *Injector) CanDefer(f Fault) bool {
+	return f.When.Edge != 0 && in.Surveyor.clocks != nil && !in.Within
+}
 
 // CanReplace reports whether the world so far is also the beginning of the world of another plan. It takes no lock,
 // so the world has to be paused.

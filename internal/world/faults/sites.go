@@ -56,7 +56,7 @@ func (c *reached) matches(w *When) bool {
 
 // WatchesCalls reports whether Reach has to be called.
 func (in *Injector) WatchesCalls() bool {
-	return in.sites.watched.Load() || in.calls != nil || in.clocks != nil
+	return in.sites.watched.Load() || in.Surveyor.calls != nil || in.Surveyor.clocks != nil
 }
 
 // Reach is a [site.Aim] for the calls of a node's process.
@@ -100,8 +100,8 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lastCall = c.at
-	in.calls.add(c)
-	in.observeCall(c)
+	in.Surveyor.calls.add(c)
+	in.Surveyor.observeCall(c)
 	for _, a := range s.ambushes {
 		if a.left > 0 && c.matches(&a.When) {
 			if a.left--; a.left == 0 {
@@ -117,8 +117,8 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 			in.mu.Unlock()
 		}
 	}
-	in.survey.add(c, due)
-	in.survey.noteUnsynced(c, in.cluster)
+	in.Surveyor.survey.add(c, due)
+	in.Surveyor.survey.noteUnsynced(c, in.cluster)
 	for _, f := range due {
 		f.When = When{At: c.at + f.When.Plus}
 		s.struck = append(s.struck, f)

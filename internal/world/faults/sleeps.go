@@ -88,17 +88,17 @@ func (t placedTimer) addTo(list []Sleep) []Sleep {
 }
 
 // SurveySleeps asks for Sleeps. It is called before Start.
-func (in *Injector) SurveySleeps() { in.sleeps = new(sleepSurvey) }
+func (sv *Surveyor) SurveySleeps() { sv.sleeps = new(sleepSurvey) }
 
 // atWait is kernel.Hooks.Wait.
-func (in *Injector) atWait(v kernel.Visit, t *kernel.Timeout) {
+func (sv *Surveyor) atWait(v kernel.Visit, t *kernel.Timeout) {
 	sleep, ok := sleepHere(v, t.Length)
 	if !ok {
 		return
 	}
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	s, timer := in.sleeps, placedTimer{t, sleep}
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	s, timer := sv.sleeps, placedTimer{t, sleep}
 	if _, fired := t.Lasted(); fired {
 		s.sleeps = timer.addTo(s.sleeps)
 	} else if len(s.timers) < maxSurveyed {
@@ -107,12 +107,12 @@ func (in *Injector) atWait(v kernel.Visit, t *kernel.Timeout) {
 }
 
 // Sleeps returns the sleeps of a world that has ended.
-func (in *Injector) Sleeps() []Sleep {
+func (sv *Surveyor) Sleeps() []Sleep {
 	var timers []Sleep
-	for _, t := range in.sleeps.timers {
+	for _, t := range sv.sleeps.timers {
 		if _, fired := t.Lasted(); fired {
 			timers = t.addTo(timers)
 		}
 	}
-	return MergeSleeps(timers, in.sleeps.sleeps...)
+	return MergeSleeps(timers, sv.sleeps.sleeps...)
 }

@@ -81,7 +81,7 @@ func (fd *feed) begin(number int) error {
 			})
 		}
 	}
-	if survey := in.survey; survey != nil {
+	if survey := in.Surveyor.survey; survey != nil {
 		in.sites.change(func() { survey.storms = append(survey.storms, surveyedStorm{g, len(survey.calls)}) })
 	}
 	if s.silent {

@@ -90,11 +90,11 @@ type statement struct {
 }
 
 // Survey has the injector note what Sweep, Hits and Window need. It is called before Inject.
-func (in *Injector) Survey() {
-	if in.survey != nil {
+func (sv *Surveyor) Survey() {
+	if sv.survey != nil {
 		return
 	}
-	in.survey = &survey{
+	sv.survey = &survey{
 		sites: make(map[surveyedID]*surveyedSite), byNode: make(map[nodeCall][]*surveyedCall),
 		latest: make(map[connection]*surveyedCall), writers: make(map[string]bool),
 		aimed: make(map[string]*surveyedCall), syncs: make(map[string]int),

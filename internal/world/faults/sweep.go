@@ -86,38 +86,38 @@ const (
 
 // Sweep returns the faults for the sites of a world that has ended after some time, except for the
 // sites with the known IDs. It returns nil unless SurveyForSweep was called.
-func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
-	s := in.survey
-	if in.clocks == nil {
+func (pl *Planner) Sweep(known []uint64, elapsed time.Duration) *Sweep {
+	s := pl.survey
+	if pl.clocks == nil {
 		return nil
 	}
-	out := in.SweepRequest()
+	out := pl.SweepRequest()
 	for _, at := range s.all {
 		swept := SweptSite{Site: at.site(at.path)}
 		if !at.swept || slices.Contains(known, swept.ID) {
 			continue
 		}
-		first, later := at.chosen(cmp.Or(in.calm, elapsed))
-		swept.First, swept.Later = in.sweptFaults(first), in.sweptFaults(later)
+		first, later := at.chosen(cmp.Or(pl.in.calm, elapsed))
+		swept.First, swept.Later = pl.sweptFaults(first), pl.sweptFaults(later)
 		out.Sites = append(out.Sites, swept)
 	}
-	long := in.sweepTimers(out, elapsed)
+	long := pl.sweepTimers(out, elapsed)
 	if len(known) == 0 { // otherwise a stall at a known site may outlast these timers
 		out.LongTimers, out.Gaps = long, NameTimers(long)
 	}
-	in.sweepClocks(out)
-	in.sweepLocks(out)
+	pl.sweepClocks(out)
+	pl.sweepLocks(out)
 	out.Sites = slices.DeleteFunc(out.Sites, func(at SweptSite) bool { return slices.Contains(known, at.ID) })
 	return out
 }
 
 // SweepRequest is Sweep without the sites, whose faults take long to work out.
-func (in *Injector) SweepRequest() *Sweep {
-	s := in.survey
+func (pl *Planner) SweepRequest() *Sweep {
+	s := pl.survey
 	out := &Sweep{Scripted: s.scripted, Truncated: s.truncated}
-	in.sweepRequest(out)
+	pl.sweepRequest(out)
 	for _, f := range s.struck {
-		if n := len(in.Plan); n > 0 && f.String() == in.Plan[n-1].String() && !in.clocks.missed(&f) {
+		if n := len(pl.in.Plan); n > 0 && f.String() == pl.in.Plan[n-1].String() && !pl.clocks.missed(&f) {
 			hit := f.hit(s.exposed(&f))
 			out.Struck = &hit
 		}
@@ -145,28 +145,28 @@ const outage = "resets"
 func (f *Fault) IsOutage() bool { return f.Kind == outage }
 
 // sweptFaults returns the faults that can happen at some calls, as far as their storms allow them.
-func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
+func (pl *Planner) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
 	for _, c := range calls {
 		for _, st := range sweepStrikes {
-			if f, ok := in.strikeAt(c, &st); ok {
+			if f, ok := pl.strikeAt(c, &st); ok {
 				list = append(list, f)
 			}
 		}
-		list = append(list, in.apiFaults(c)...)
+		list = append(list, pl.apiFaults(c)...)
 	}
 	return list
 }
 
 // strikeAt is sweptFault if the strike is meant for such a call.
-func (in *Injector) strikeAt(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
-	if !slices.Contains(strings.Fields(st.calls), c.Kind) || st.disk && !in.survey.writers[c.Node] {
+func (pl *Planner) strikeAt(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
+	if !slices.Contains(strings.Fields(st.calls), c.Kind) || st.disk && !pl.survey.writers[c.Node] {
 		return f, false
 	}
-	return in.sweptFault(c, st)
+	return pl.sweptFault(c, st)
 }
 
 // sweptFault returns the fault that has the effect of a strike on a call, if there is one.
-func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
+func (pl *Planner) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
 	g, kinds := c.storm, strings.Fields(st.kinds)
 	i := slices.IndexFunc(kinds, g.storm.aims)
 	if i < 0 || st.effect == Fails && c.Kind == site.Write && !c.Grows { // a disk has room for what it overwrites
@@ -182,7 +182,7 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		f.Amount = ratio.Most
 	}
 	if f.Spec().Victims == Pair || f.Kind == outage {
-		if c.peer == c.Node || !slices.Contains(in.cluster.Machines(), c.peer) {
+		if c.peer == c.Node || !slices.Contains(pl.in.cluster.Machines(), c.peer) {
 			return f, false
 		}
 		f.Groups[0] = slices.Sorted(slices.Values([]string{c.Node, c.peer}))
@@ -193,10 +193,10 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		}
 	}
 	f.Effect, f.At, f.When.At = st.effect, c.at, c.at
-	if g.lengthenSwept(&f.Fault, st.effect); !g.affords(in.sites.struck, f.Fault) {
+	if g.lengthenSwept(&f.Fault, st.effect); !g.affords(pl.in.sites.struck, f.Fault) {
 		return f, false
 	}
-	f.When, ok = in.survey.moment(c, g)
+	f.When, ok = pl.survey.moment(c, g)
 	f.When.Edge = st.edge
 	return f, ok
 }

@@ -48,24 +48,24 @@ const (
 )
 
 // atClock is kernel.Hooks.Clock.
-func (in *Injector) atClock(v kernel.Visit) {
-	node := in.cluster.Owner(v.Group)
+func (sv *Surveyor) atClock(v kernel.Visit) {
+	node := sv.in.cluster.Owner(v.Group)
 	stack, _ := site.Here("")
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	in.noteReading(node, stack)
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	sv.noteReading(node, stack)
 }
 
-func (in *Injector) noteReading(node string, stack *site.Stack) {
-	now := in.now()
-	g := in.survey.stormOf(node, now)
+func (sv *Surveyor) noteReading(node string, stack *site.Stack) {
+	now := sv.in.now()
+	g := sv.survey.stormOf(node, now)
 	if g == nil || !g.storm.uses(jump) {
 		return
 	}
-	c := in.clocks.of(node)
+	c := sv.clocks.of(node)
 	if c == nil {
 		c = &surveyedClock{node: node, byStack: make(map[*site.Stack]*clockReader)}
-		in.clocks.all = append(in.clocks.all, c)
+		sv.clocks.all = append(sv.clocks.all, c)
 	}
 	c.add(stack, now, g)
 }
@@ -118,14 +118,14 @@ func (c *surveyedClock) chosen() (middle clockMoment, rare []clockMoment) {
 }
 
 // sweepClocks adds a site for each clock to a sweep.
-func (in *Injector) sweepClocks(out *Sweep) {
-	for _, c := range in.clocks.all {
+func (pl *Planner) sweepClocks(out *Sweep) {
+	for _, c := range pl.clocks.all {
 		name := "the wall clock of " + c.node
 		at := SweptSite{Site: Site{ID: prng.Seed(0).Name(name).Uint64(), Name: name, Purpose: "for clocks"}}
 		middle, rare := c.chosen()
-		at.First = in.jumps(c.node, middle, -longJump, longJump, -shortJump, shortJump)
+		at.First = pl.jumps(c.node, middle, -longJump, longJump, -shortJump, shortJump)
 		for _, m := range rare {
-			at.First = append(at.First, in.jumps(c.node, m, -longJump, longJump)...)
+			at.First = append(at.First, pl.jumps(c.node, m, -longJump, longJump)...)
 		}
 		if at.First != nil {
 			out.Sites = append(out.Sites, at)
@@ -134,12 +134,12 @@ func (in *Injector) sweepClocks(out *Sweep) {
 }
 
 // jumps returns the faults that move a node's clock at some moment, as far as its storm allows them.
-func (in *Injector) jumps(node string, m clockMoment, amounts ...time.Duration) (list []SweptFault) {
+func (pl *Planner) jumps(node string, m clockMoment, amounts ...time.Duration) (list []SweptFault) {
 	for _, by := range amounts {
 		f := Fault{Kind: jump, Inject: m.storm.call, Groups: [][]string{{node}}, Amount: int64(by)}
 		f.When.At = m.at
 		m.storm.lengthenSwept(&f, 0)
-		if m.storm.affords(in.sites.struck, f) {
+		if m.storm.affords(pl.in.sites.struck, f) {
 			list = append(list, SweptFault{Fault: f, At: m.at})
 		}
 	}

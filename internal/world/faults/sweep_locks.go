@@ -83,28 +83,28 @@ func (s *lockSite) meet(other lockVisit) {
 }
 
 // sweepLocks adds the sites of a program without I/O to a sweep.
-func (in *Injector) sweepLocks(out *Sweep) {
-	if in.locks == nil || in.excludes(Hold) {
+func (pl *Planner) sweepLocks(out *Sweep) {
+	if pl.locks == nil || pl.excludes(Hold) {
 		return
 	}
-	for _, at := range in.locks.all {
+	for _, at := range pl.locks.all {
 		meetings := at.meetings[max(len(at.meetings)-lastMeetings, 0):]
 		later := slices.Compact(append(slices.Clone(meetings), at.latest))
 		later = slices.DeleteFunc(later, func(v lockVisit) bool { return slices.Contains(at.first, v) })
 		first := slices.Concat(at.holds(at.first, kernel.LongestHold), at.holds(at.first[:1], briefHold))
 		out.Sites = append(out.Sites, SweptSite{at.site(), first, at.holds(later, kernel.LongestHold)})
 	}
-	if in.locks.all != nil {
+	if pl.locks.all != nil {
 		out.Gaps = append(out.Gaps, fmt.Sprintf("the races of goroutines that its seed keeps more than %v apart", kernel.LongestHold))
 	}
-	if in.locks.truncated {
+	if pl.locks.truncated {
 		out.Gaps = append(out.Gaps, fmt.Sprintf("the uses of locks and channels beyond the first %d", maxLockSites))
 	}
 }
 
 // excludes reports whether a storm of the test has a kind of fault in its Without.
-func (in *Injector) excludes(kind string) bool {
-	return slices.ContainsFunc(in.feeds, func(fd *feed) bool {
+func (pl *Planner) excludes(kind string) bool {
+	return slices.ContainsFunc(pl.in.feeds, func(fd *feed) bool {
 		return slices.ContainsFunc(fd.storms, func(s Storm) bool { return slices.Contains(s.Without, kind) })
 	})
 }

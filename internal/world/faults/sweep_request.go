@@ -73,16 +73,16 @@ var strikesAtRecovery = []sweepStrike{
 }
 
 // sweepRequest adds the faults of a world of workload.Serial to a sweep, in the order of their calls.
-func (in *Injector) sweepRequest(out *Sweep) {
-	if in.survey.phase == 0 {
+func (pl *Planner) sweepRequest(out *Sweep) {
+	if pl.survey.phase == 0 {
 		return
 	}
-	writes := in.writeDetector()
-	if len(in.begun) > 0 {
-		out.OfRecovery = in.recoveryFaults(writes)
+	writes := pl.writeDetector()
+	if len(pl.in.begun) > 0 {
+		out.OfRecovery = pl.recoveryFaults(writes)
 		return
 	}
-	working := in.workingCalls(writes)
+	working := pl.workingCalls(writes)
 	calls, later := representatives(working, writes), false
 	seen := make(map[string]int)
 	for _, c := range calls {
@@ -98,21 +98,21 @@ func (in *Injector) sweepRequest(out *Sweep) {
 			Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
 		}
 		for i, st := range strikes {
-			if f, ok := in.strikeAt(c, &st); ok && (st.effect != Stalled || c.Command() != "begin") {
+			if f, ok := pl.strikeAt(c, &st); ok && (st.effect != Stalled || c.Command() != "begin") {
 				atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], i))
 				out.OfRequest = append(out.OfRequest, atCall)
 			}
 		}
-		for _, f := range in.apiFaults(c) {
+		for _, f := range pl.apiFaults(c) {
 			atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], f.Kind, f.Params))
 			out.OfRequest = append(out.OfRequest, atCall)
 		}
 		later = later || writes(c)
 	}
-	out.OfRequest = append(out.OfRequest, in.requestHolds(calls)...)
+	out.OfRequest = append(out.OfRequest, pl.requestHolds(calls)...)
 	onlyReads := func(c *surveyedCall) bool { return !writes(c) }
-	out.OfRequest = append(out.OfRequest, in.serverCrashes(slices.DeleteFunc(calls, onlyReads))...)
-	out.Writes = in.writtenLines(working, writes)
+	out.OfRequest = append(out.OfRequest, pl.serverCrashes(slices.DeleteFunc(calls, onlyReads))...)
+	out.Writes = pl.writtenLines(working, writes)
 	for _, c := range working {
 		out.Functions = append(out.Functions, c.path.Functions...)
 	}
@@ -120,10 +120,10 @@ func (in *Injector) sweepRequest(out *Sweep) {
 }
 
 // writtenLines returns all writes of a fault-free world, given the calls that work for its scenario.
-func (in *Injector) writtenLines(working []*surveyedCall, writes func(*surveyedCall) bool) (list []Write) {
+func (pl *Planner) writtenLines(working []*surveyedCall, writes func(*surveyedCall) bool) (list []Write) {
 	seen := make(map[string]bool)
-	for i, c := range slices.Concat(working, in.survey.calls) {
-		if !in.isSwept(c) || !writes(c) {
+	for i, c := range slices.Concat(working, pl.survey.calls) {
+		if !pl.isSwept(c) || !writes(c) {
 			continue
 		}
 		if line := hash(stepOf(c, true)); !seen[line] {
@@ -135,19 +135,19 @@ func (in *Injector) writtenLines(working []*surveyedCall, writes func(*surveyedC
 	return list
 }
 
-func (in *Injector) isSwept(c *surveyedCall) bool {
-	return c.site.swept && !slices.Contains(in.Outsiders, c.Node)
+func (pl *Planner) isSwept(c *surveyedCall) bool {
+	return c.site.swept && !slices.Contains(pl.Outsiders, c.Node)
 }
 
 // recoveryFaults returns faults at the first write of each line after the last fault has ended.
-func (in *Injector) recoveryFaults(writes func(*surveyedCall) bool) (list []RequestFault) {
-	last := in.begun[len(in.begun)-1]
+func (pl *Planner) recoveryFaults(writes func(*surveyedCall) bool) (list []RequestFault) {
+	last := pl.in.begun[len(pl.in.begun)-1]
 	seen := make(map[string]bool)
-	for _, c := range in.survey.calls {
+	for _, c := range pl.survey.calls {
 		isAfterFault := last.Ended > 0 && c.at >= last.Ended
 		// A world that has failed early may have no commit from which to learn that its database syncs them.
-		onlyQueries := slices.Contains(in.Transactional, c.peer) && !c.synced && !c.Commits()
-		if !isAfterFault || !in.isSwept(c) || c.Kind == site.Answer || c.path.Key == "" || !writes(c) || onlyQueries {
+		onlyQueries := slices.Contains(pl.Transactional, c.peer) && !c.synced && !c.Commits()
+		if !isAfterFault || !pl.isSwept(c) || c.Kind == site.Answer || c.path.Key == "" || !writes(c) || onlyQueries {
 			continue
 		}
 		line := hash(stepOf(c, true))
@@ -159,7 +159,7 @@ func (in *Injector) recoveryFaults(writes func(*surveyedCall) bool) (list []Requ
 			if c.Incarnation > 0 && st.effect != ProcessKilled { // many programs give up if a server fails while they start
 				continue
 			}
-			if f, ok := in.strikeAt(c, &st); ok {
+			if f, ok := pl.strikeAt(c, &st); ok {
 				list = append(list, RequestFault{
 					SweptFault: f, Site: c.site.site(c.site.path), Key: hash(fmt.Sprint(line, i)), Line: line,
 					Writes: true, Later: true,
@@ -172,7 +172,7 @@ func (in *Injector) recoveryFaults(writes func(*surveyedCall) bool) (list []Requ
 
 // serverCrashes returns a power failure for each server that has confirmed a write without syncing it. That comes
 // when the program has relied on the write, by responding to its client or by writing elsewhere.
-func (in *Injector) serverCrashes(writes []*surveyedCall) (list []RequestFault) {
+func (pl *Planner) serverCrashes(writes []*surveyedCall) (list []RequestFault) {
 	latest := make(map[string]*surveyedCall) // by node
 	for _, c := range writes {
 		before := latest[c.Node]
@@ -181,13 +181,13 @@ func (in *Injector) serverCrashes(writes []*surveyedCall) (list []RequestFault) 
 			continue
 		}
 		server := before.peer
-		f, ok := in.sweptFault(c, &sweepStrike{effect: ProcessKilled, kinds: "crash", edge: AtEnd})
+		f, ok := pl.sweptFault(c, &sweepStrike{effect: ProcessKilled, kinds: "crash", edge: AtEnd})
 		f.Groups = [][]string{{server}}
 		isProgram := slices.ContainsFunc(writes, func(other *surveyedCall) bool { return other.Node == server })
-		if ok && !isProgram && slices.Contains(c.storm.names, server) && c.storm.affords(in.sites.struck, f.Fault) {
+		if ok && !isProgram && slices.Contains(c.storm.names, server) && c.storm.affords(pl.in.sites.struck, f.Fault) {
 			list = append(list, RequestFault{
 				SweptFault: f, Site: c.site.site(c.site.path), Key: hash(stepOf(c, true) + server),
-				Writes: true, Later: true, Volatile: !slices.Contains(in.Transactional, server),
+				Writes: true, Later: true, Volatile: !slices.Contains(pl.Transactional, server),
 			})
 		}
 	}
@@ -196,10 +196,10 @@ func (in *Injector) serverCrashes(writes []*surveyedCall) (list []RequestFault) 
 
 // writeDetector returns a function that reports whether a call may change anything that outlasts its
 // process. In doubt it says yes.
-func (in *Injector) writeDetector() func(*surveyedCall) bool {
+func (pl *Planner) writeDetector() func(*surveyedCall) bool {
 	syncsCommits := make(map[string]bool) // by node
-	for _, c := range in.survey.calls {
-		if c.synced && slices.Contains(in.Transactional, c.peer) {
+	for _, c := range pl.survey.calls {
+		if c.synced && slices.Contains(pl.Transactional, c.peer) {
 			syncsCommits[c.peer] = true
 		}
 	}
@@ -210,7 +210,7 @@ func (in *Injector) writeDetector() func(*surveyedCall) bool {
 		case c.Kind == site.Request && syncsCommits[c.peer]:
 			return c.synced || c.Commits()
 		case c.Kind == site.Write, c.Creates:
-			return in.survey.syncs[c.Node] == 0
+			return pl.survey.syncs[c.Node] == 0
 		}
 		return slices.Contains(strings.Fields(changingCalls), c.Kind) && !c.OnlyReads()
 	}
@@ -219,7 +219,7 @@ func (in *Injector) writeDetector() func(*surveyedCall) bool {
 // workingCalls returns the calls between a request and the end of its work, or the calls of the scenario's job if it
 // has one. It leaves out the calls that the programs also make when they are idle. Such calls go to the same site, get
 // as long a response, and have the same call after them.
-func (in *Injector) workingCalls(writes func(*surveyedCall) bool) (calls []*surveyedCall) {
+func (pl *Planner) workingCalls(writes func(*surveyedCall) bool) (calls []*surveyedCall) {
 	type shape struct {
 		site, next *surveyedSite
 		statement  statement
@@ -230,20 +230,20 @@ func (in *Injector) workingCalls(writes func(*surveyedCall) bool) (calls []*surv
 		return shape{c.site, c.next, c.statement, cmp.Or(c.answer, c).Size, writes(c)}
 	}
 	routine := make(map[shape]bool)
-	for _, c := range in.survey.calls {
+	for _, c := range pl.survey.calls {
 		if c.phase == Idling {
 			routine[shapeOf(c)] = true
 		}
 	}
 	first, last := Requesting, Following
-	if in.survey.hasJob {
+	if pl.survey.hasJob {
 		first, last = Working, Working
 	}
-	delivering := in.survey.deliveringLines()
-	for _, c := range in.survey.calls {
+	delivering := pl.survey.deliveringLines()
+	for _, c := range pl.survey.calls {
 		inTime := c.phase <= last && cmp.Or(c.answer, c).phase >= first           // a long poll begins earlier
 		housekeeping := c.path.Key == "" && c.stack.Funcs != nil && c.OnlyReads() // of a library, such as a heartbeat
-		if inTime && !housekeeping && in.isSwept(c) && !routine[shapeOf(c)] && !isOverhead(c, delivering) {
+		if inTime && !housekeeping && pl.isSwept(c) && !routine[shapeOf(c)] && !isOverhead(c, delivering) {
 			calls = append(calls, c)
 		}
 	}

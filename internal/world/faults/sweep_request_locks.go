@@ -25,16 +25,16 @@ type requestLock struct {
 }
 
 // notesRequestLocks is called with the lock of the sites held.
-func (in *Injector) notesRequestLocks() bool {
-	return in.requestLocks != nil && in.survey.phase <= Requesting
+func (sv *Surveyor) notesRequestLocks() bool {
+	return sv.requestLocks != nil && sv.survey.phase <= Requesting
 }
 
-func (in *Injector) noteRequestLock(node string, v kernel.Visit, stack *site.Stack, path *site.Path) {
-	s, now := in.requestLocks, in.now()
+func (sv *Surveyor) noteRequestLock(node string, v kernel.Visit, stack *site.Stack, path *site.Path) {
+	s, now := sv.requestLocks, sv.in.now()
 	s.visits[stack.Funcs[0]]++
 	isKnown := func(other requestLock) bool { return other.path.Key == path.Key }
-	isSwept := in.survey.stormOf(node, now) != nil && !slices.Contains(in.Outsiders, node)
-	isOfRequest := in.survey.phase == Requesting && path.Key != "" && isSwept
+	isSwept := sv.survey.stormOf(node, now) != nil && !slices.Contains(sv.Outsiders, node)
+	isOfRequest := sv.survey.phase == Requesting && path.Key != "" && isSwept
 	if !isOfRequest || len(s.all) == maxLockSites || slices.ContainsFunc(s.all, isKnown) {
 		return
 	}
@@ -45,11 +45,11 @@ func (in *Injector) noteRequestLock(node string, v kernel.Visit, stack *site.Sta
 }
 
 // requestHolds returns a hold for each line of the nodes that make some calls, unless a stall of one of those covers it.
-func (in *Injector) requestHolds(calls []*surveyedCall) (list []RequestFault) {
-	if in.requestLocks == nil || in.survey.hasJob || !in.feeds[0].storms[0].uses(Hold) {
+func (pl *Planner) requestHolds(calls []*surveyedCall) (list []RequestFault) {
+	if pl.requestLocks == nil || pl.survey.hasJob || !pl.in.feeds[0].storms[0].uses(Hold) {
 		return nil
 	}
-	for _, at := range in.requestLocks.all {
+	for _, at := range pl.requestLocks.all {
 		onNode := func(c *surveyedCall) bool { return c.Node == at.node }
 		onLine := func(c *surveyedCall) bool { return onNode(c) && c.Kind == site.Request && c.path.Key == at.path.Key }
 		if !slices.ContainsFunc(calls, onNode) || slices.ContainsFunc(calls, onLine) {
@@ -60,7 +60,7 @@ func (in *Injector) requestHolds(calls []*surveyedCall) (list []RequestFault) {
 		f.Inject, f.Effect = 1, Stalled
 		list = append(list, RequestFault{
 			SweptFault: f, Site: at.site(), Key: hash(Hold + at.path.Key), Awaited: true,
-			Embedded: in.survey.writers[at.node] || !slices.ContainsFunc(in.survey.calls, usesServer),
+			Embedded: pl.survey.writers[at.node] || !slices.ContainsFunc(pl.survey.calls, usesServer),
 		})
 	}
 	return list

@@ -47,12 +47,12 @@ const (
 )
 
 // atTimeout is kernel.Hooks.Timeout.
-func (in *Injector) atTimeout(group kernel.Group, t *kernel.Timeout) {
-	node := in.cluster.Owner(group)
+func (sv *Surveyor) atTimeout(group kernel.Group, t *kernel.Timeout) {
+	node := sv.in.cluster.Owner(group)
 	stack, _ := site.Here("")
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	s := in.timers
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	s := sv.timers
 	if node == "" || stack.Funcs == nil || stack.Standard || s.count == maxSurveyed {
 		return
 	}
@@ -64,7 +64,7 @@ func (in *Injector) atTimeout(group kernel.Group, t *kernel.Timeout) {
 		at = &timerSite{stack: stack}
 		s.byStack[stack], s.all = at, append(s.all, at)
 	}
-	at.timers = append(at.timers, surveyedTimer{t, node, in.now(), len(in.survey.calls)})
+	at.timers = append(at.timers, surveyedTimer{t, node, sv.in.now(), len(sv.survey.calls)})
 	s.count++
 }
 
@@ -112,10 +112,10 @@ func NameTimers(timers []LongTimer) (phrases []string) {
 
 // sweepTimers adds the stalls that the timers need to the sites of a sweep. It returns the timers
 // that no stall can outlast, those of the user's own code first.
-func (in *Injector) sweepTimers(out *Sweep, elapsed time.Duration) []LongTimer {
+func (pl *Planner) sweepTimers(out *Sweep, elapsed time.Duration) []LongTimer {
 	var own, ofLibraries []LongTimer
-	for _, s := range in.timers.all {
-		long := in.outlast(s, out, elapsed)
+	for _, s := range pl.timers.all {
+		long := pl.outlast(s, out, elapsed)
 		switch {
 		case long == LongTimer{} || slices.Contains(own, long) || slices.Contains(ofLibraries, long):
 		case s.stack.Within == "":
@@ -128,15 +128,15 @@ func (in *Injector) sweepTimers(out *Sweep, elapsed time.Duration) []LongTimer {
 }
 
 // outlast is sweepTimers for the timers of one site.
-func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (long LongTimer) {
+func (pl *Planner) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (long LongTimer) {
 	outlasted, added := false, 0
-	for _, c := range s.guarded(in.survey.calls) {
+	for _, c := range s.guarded(pl.survey.calls) {
 		id := c.site.site(c.site.path).ID
 		i := slices.IndexFunc(out.Sites, func(at SweptSite) bool { return at.ID == id })
 		if i < 0 || added == mostGuarded {
 			continue
 		}
-		f, obstacle := in.stallBeyond(c, elapsed)
+		f, obstacle := pl.stallBeyond(c, elapsed)
 		if obstacle != "" {
 			long = cmp.Or(long, LongTimer{c.timer.Length.Round(time.Millisecond), s.stack.Places[0], obstacle})
 		}
@@ -160,13 +160,13 @@ func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (lo
 // stallBeyond returns a stall of a call that lasts until its timer has fired, or else says what is in
 // the way. It returns neither if the storm allows no stall there. No stall goes on after healing,
 // since a test may count on that.
-func (in *Injector) stallBeyond(c guardedCall, elapsed time.Duration) (_ *SweptFault, obstacle string) {
-	f, ok := in.sweptFault(c.surveyedCall, &sweepStrike{effect: Stalled, kinds: stall, edge: AtStart})
+func (pl *Planner) stallBeyond(c guardedCall, elapsed time.Duration) (_ *SweptFault, obstacle string) {
+	f, ok := pl.sweptFault(c.surveyedCall, &sweepStrike{effect: Stalled, kinds: stall, edge: AtStart})
 	if !ok {
 		return nil, ""
 	}
 	g, length := c.storm, c.timer.Length
-	healed := in.feeds[g.call].calledOff
+	healed := pl.in.feeds[g.call].calledOff
 	switch {
 	case g.end > 0 && length >= g.end-c.at:
 		return nil, "the storm ends first"
@@ -187,7 +187,7 @@ func (in *Injector) stallBeyond(c guardedCall, elapsed time.Duration) (_ *SweptF
 	}
 	timed := f.Fault
 	timed.When = When{At: c.at}
-	if !g.affords(in.sites.struck, timed) {
+	if !g.affords(pl.in.sites.struck, timed) {
 		return nil, "the storm tolerates no longer one"
 	}
 	return &f, ""

@@ -96,22 +96,22 @@ func (in *Injector) idles(f Fault) (yes bool) {
 	return yes
 }
 
-func (in *Injector) noteStruck(f Fault, victims [][]string) {
+func (sv *Surveyor) noteStruck(f Fault, victims [][]string) {
 	var failpoint *site.Path
-	if f.Kind == fire && in.survey != nil {
+	if f.Kind == fire && sv.survey != nil {
 		_, failpoint = site.Here("")
 	}
-	in.noteStruckAt(f, victims, failpoint)
+	sv.noteStruckAt(f, victims, failpoint)
 }
 
-func (in *Injector) noteStruckAt(f Fault, victims [][]string, failpoint *site.Path) {
-	s := in.survey
+func (sv *Surveyor) noteStruckAt(f Fault, victims [][]string, failpoint *site.Path) {
+	s := sv.survey
 	if s == nil {
 		return
 	}
-	in.sites.mu.Lock()
-	defer in.sites.mu.Unlock()
-	s.struck = append(s.struck, struck{f, slices.Concat(victims...), len(s.calls), in.now(), failpoint})
+	sv.in.sites.mu.Lock()
+	defer sv.in.sites.mu.Unlock()
+	s.struck = append(s.struck, struck{f, slices.Concat(victims...), len(s.calls), sv.in.now(), failpoint})
 }
 
 // AllClasses has Hits return all faults.
@@ -119,13 +119,13 @@ const AllClasses = "*"
 
 // Hits returns the faults of one class that have struck in a world that has ended. It returns nil
 // unless Survey was called.
-func (in *Injector) Hits(class string) (all []Hit) {
-	if in.survey == nil {
+func (sv *Surveyor) Hits(class string) (all []Hit) {
+	if sv.survey == nil {
 		return nil
 	}
-	for _, f := range in.survey.struck {
+	for _, f := range sv.survey.struck {
 		if class == AllClasses || f.Class() == class {
-			all = append(all, f.hit(in.survey.exposed(&f)))
+			all = append(all, f.hit(sv.survey.exposed(&f)))
 		}
 	}
 	return all
@@ -191,12 +191,12 @@ const WindowSites = 12
 // Window returns the sites around the Idle fault of a world that has ended. That includes the calls
 // which the fault would have prevented. It returns nil unless Survey was called and the fault's
 // moment has come.
-func (in *Injector) Window() *Window {
-	s := in.survey
+func (sv *Surveyor) Window() *Window {
+	s := sv.survey
 	if s == nil {
 		return nil
 	}
-	i := slices.IndexFunc(s.struck, func(f struck) bool { return f.String() == in.Idle })
+	i := slices.IndexFunc(s.struck, func(f struck) bool { return f.String() == sv.in.Idle })
 	if i < 0 {
 		return nil
 	}

@@ -102,7 +102,8 @@ func (n *Node) cleanUpAfter(p Process) {
 // FailAtExit ends the world for the end of the current process.
 func (n *Node) FailAtExit(property, message string) {
 	stack := n.exitStack()
-	f := results.Failure{Property: property, Message: message + n.Advice(), Site: place.OfPanic(stack), Ended: plan.ByPanic}
+	f := results.Failure{Property: property, Message: message + n.Advice(), Site: place.OfPanic(stack),
+		Ended: plan.ByPanic}
 	n.cluster.World.Fail(f, nil, []byte(n.cluster.FormatStack(stack)))
 }
 

@@ -133,7 +133,8 @@ func TestOtherStacksThatDoNothing(t *testing.T) {
 		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "usage"); w.Run(time.Minute) }, "the stack is not up: usage")
 	})
 	t.Run("a worker without its queue", func(t *testing.T) {
-		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "starves"); w.Run(time.Minute) }, "the stack is not up: starves")
+		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "starves"); w.Run(time.Minute) },
+			"the stack is not up: starves")
 	})
 	t.Run("only a job", func(t *testing.T) {
 		says(t, oneWorld, func(w *sim.World) { upWith(w, "job") }, "exited with code 0")

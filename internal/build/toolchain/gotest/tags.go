@@ -38,5 +38,6 @@ func WithEngine(args []string, inherited string) []string {
 
 // UsersTags returns a value of the flag -tags without [EngineTag].
 func UsersTags(list string) string {
-	return strings.Join(slices.DeleteFunc(strings.Split(list, ","), func(tag string) bool { return tag == EngineTag }), ",")
+	tags := slices.DeleteFunc(strings.Split(list, ","), func(tag string) bool { return tag == EngineTag })
+	return strings.Join(tags, ",")
 }

@@ -13,7 +13,8 @@ import (
 //go:linkname simNoting
 var simNoting uint32
 
-// simBranches is where a world notes them. All room is allocated before it begins. Keep in sync with internal/world/kernel.
+// simBranches is where a world notes them. All room is allocated before it begins. Keep in sync with
+// internal/world/kernel.
 type simBranches struct {
 	events *uint64          // how many events the world has recorded
 	counts []simBranchCount // a hash table, whose length is a power of two
