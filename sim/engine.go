@@ -30,6 +30,8 @@ func engineFor(t testing.TB) api.Engine {
 }
 
 // stoppedAt is written by breakpoint, or the compiler would do without calling it.
+//
+//lint:ignore U1000 only a debugger reads it
 var stoppedAt uint64
 
 // breakpoint is where a debugger stops. The caller is the goroutine that brought about the first

@@ -211,8 +211,8 @@ func TestSometimesThatIsNeverTrueIsNamed(t *testing.T) {
 		return
 	}
 	out, passed := inOther(t, "test")
-	if !passed || !strings.Contains(out, `"time runs backwards" was never true`) || strings.Contains(out,
-		"the seed is even") {
+	namesIt := strings.Contains(out, `"time runs backwards" was never true`)
+	if !passed || !namesIt || strings.Contains(out, "the seed is even") {
 		t.Errorf("passed is %v, after:\n%s", passed, out)
 	}
 }
@@ -223,7 +223,7 @@ func TestFlagsWithoutEffect(t *testing.T) {
 		return
 	}
 	for flag, isIdle := range map[string]bool{
-		"-sim.unaccept=is lost": false, "-sim.unaccept=is stale": true, "-sim.baseline=update": true,
+		"-sim.unaccept=is lost": false, "-sim.unaccept=is stale": true, "-sim.baseline=update": false,
 		"-sim.overview=" + t.TempDir(): true,
 	} {
 		if out, passed := inOther(t, "test", flag); passed == isIdle || strings.Contains(out, "has no effect") != isIdle {

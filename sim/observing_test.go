@@ -58,6 +58,8 @@ var otherOptions = map[string]string{
 	"Verify":          "the runner turns it into Steps and Compare",
 	"LongHold":        "it delays a goroutine",
 	"Unaccept":        "it injects the faults that accepted files would withhold",
+	"Withheld":        "it leaves faults out",
+	"Waived":          "it lets the world go past a failure",
 	"Exact":           "it changes how long work takes",
 	"MaxSteps":        "it ends the world early",
 	"References":      "it only names the directory of a cache",

@@ -85,6 +85,8 @@ func TestDamagedFiles(t *testing.T) {
 		{"client error", "client 500", "want accepted, refused or error"},
 		{"\trequest POST /trips\n", "", "has no request"},
 		{"finding partial effect\n", "", `has "request" twice`},
+		{"works POST /trips\n", "file lost.json\n", `has no line "failure" above it`},
+		{"works POST /trips\n", "failure a write is lost\n", "has no file"},
 		{"works POST /trips\n", "missing x\n", `has no line "finding" above it`},
 	} {
 		_, err := Parse([]byte(strings.Replace(text, c.old, c.new, 1)))

@@ -31,13 +31,15 @@ func (c *Campaign) investigate(ctx context.Context, a *assignment) {
 // check reports whether a failure repeats, and may be a new bug. Otherwise it deals with the failure.
 func (c *Campaign) check(ctx context.Context, a *assignment) (isNew bool) {
 	g, w := a.group, a.world
-	alone := c.inNewProcesses(ctx, g.target)
-	like, rest := g.known.Judge(alone, w.Outcome)
+	together, end := c.inOneProcess(ctx, g.target)
+	like, rest := g.known.Judge(together, w.Outcome)
+	end()
 	if like >= 0 {
 		c.countFor(g, g.findings[like])
 		return false
 	}
 	w.Outcome = rest
+	alone := c.inNewProcesses(ctx, g.target)
 	again := pool.Task{Case: w.Case, Options: worker.Options{Brief: true}}
 	first, second := alone(again), alone(again)
 	switch {

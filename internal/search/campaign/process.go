@@ -49,12 +49,20 @@ func (c *Campaign) testOf(t *target) pool.Test {
 // inNewProcesses returns a pool that runs each world in a process of its own, until a context is done.
 func (c *Campaign) inNewProcesses(ctx context.Context, t *target) pool.Serial {
 	return func(task pool.Task) *pool.Outcome {
-		_, end := c.announce(t, new(worker.Request))
+		run, end := c.inOneProcess(ctx, t)
 		defer end()
-		w := pool.NewWorker(ctx, c.testOf(t), nil)
-		defer w.Kill()
-		return runIn(ctx, w, task)
+		return run(task)
 	}
+}
+
+// inOneProcess returns a pool that runs worlds in a new process, which starts with the first of them.
+func (c *Campaign) inOneProcess(ctx context.Context, t *target) (run pool.Serial, end func()) {
+	w := pool.NewWorker(ctx, c.testOf(t), nil)
+	return func(task pool.Task) *pool.Outcome {
+		_, done := c.announce(t, new(worker.Request))
+		defer done()
+		return runIn(ctx, w, task)
+	}, w.Kill
 }
 
 // runIn runs a world, and returns nil if a context ends it. A world on which workers die has failed.

@@ -148,6 +148,7 @@ var packageFiles = sync.OnceValues(func() (*hooks.Image, error) {
 		if err := copyFolder(d, packageFolder, func(string) bool { return true }); err != nil {
 			return err
 		}
+		//lint:ignore SA1019 package time looks for its zones there, whether or not the folder still exists
 		zones := filepath.Join(runtime.GOROOT(), "lib", "time")
 		if err := copyFolder(d, zones, func(string) bool { return true }); err != nil && !os.IsNotExist(err) {
 			return err

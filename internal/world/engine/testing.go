@@ -39,9 +39,11 @@ type testHooks struct {
 	skip     func(output string)
 	onNode   func(f func()) func()
 	choose   func() string
-	folders  []string
-	reported bool
-	own      bool
+
+	// Only package testing uses the rest.
+	_ []string
+	_ bool
+	_ bool
 }
 
 var (
