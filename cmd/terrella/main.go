@@ -5,6 +5,7 @@
 //	terrella test      run go test with the patched runtime
 //	terrella fuzz      search many worlds for failures, on all cores
 //	terrella flaky     find flaky tests by running your existing tests in worlds
+//	terrella races     find races between the requests of your existing tests
 //	terrella triage    group failures by bug, and track them across CI runs
 //	terrella replay    replay a failure, and show what went wrong and why
 //	terrella verify    check whether a fix holds

@@ -1,4 +1,4 @@
-// Package fuzz has the verbs that run many worlds of many tests: fuzz, flaky and mutate.
+// Package fuzz has the verbs that run many worlds of many tests: fuzz, flaky, races and mutate.
 package fuzz
 
 import (
