@@ -15,8 +15,12 @@ type Bug struct {
 	*results.Failure
 	// Swept says that a sweep has found it.
 	Swept bool
+	// IsAccepted says that it does not fail the test, and so must not hide a later failure of its world.
+	IsAccepted bool
 	// NeedsNoFault says that it was minimized to a world without faults.
 	NeedsNoFault bool
+	// Steady, unless it is nil, is [SteadyMessages] for a bug that needs no fault.
+	Steady func(key uint64) []uint64
 	// Relocate, unless it is nil, returns the cause as it is after the edits since the bug was saved, or nil.
 	Relocate func() *plan.Cause
 }

@@ -68,6 +68,10 @@ func costOf(o *pool.Outcome) time.Duration {
 		const runsToMinimize = 100
 		return runsToMinimize * cost
 	}
+	if o.AvoidedFile() {
+		const runsToSubtract = 5
+		return runsToSubtract * cost
+	}
 	return cost
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/world/faults"
@@ -22,31 +23,77 @@ type Remainder struct {
 	Met []int
 }
 
-// maxSubtracted is how often a world runs again to get past known bugs.
-const maxSubtracted = 16
+const (
+	// maxSubtracted is how often a world runs again to get past the bugs that its search has found.
+	maxSubtracted = 16
+	// maxAccepted is the same for accepted bugs. The verdict depends on these, and in a dense storm one fault after the
+	// other falls into the same window.
+	maxAccepted = 1024
+)
 
 // Subtract takes the known bugs out of the failing world of a task, one at a time. The world runs again without the
-// faults that fell into the window of a bug, so a second bug with the same symptom still fails it. That takes three
+// faults that fell into the window of a bug, so a second bug with the same symptom still fails it. That takes a few
 // runs for each bug, where minimizing takes hundreds.
 func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
 	r := Remainder{Outcome: o, Task: t}
-	for r.Failure != nil && !r.SpoilsProcess() && len(r.Met) < maxSubtracted {
-		bug, without := k.explain(p, r)
-		if bug < 0 {
+	left := maxSubtracted
+	if slices.ContainsFunc(k, func(b Bug) bool { return b.IsAccepted }) {
+		left = maxAccepted
+	}
+	for ; left > 0 && r.Failure != nil && !r.SpoilsProcess(); left-- {
+		e := k.explain(p, r)
+		if e == nil {
 			break
 		}
-		next := pool.Run(p, without)
+		met := append(slices.Clip(r.Met), e.bug)
+		if bug := k[e.bug]; bug.IsAccepted && !bug.NeedsNoFault {
+			later := k.lookPast(p, r, e)
+			if later.Outcome != nil {
+				return later
+			}
+			met = later.Met
+		}
+		next := pool.Run(p, e.without)
 		if next == nil || next.Died {
 			break
 		}
-		r = Remainder{next, without, append(r.Met, bug)}
+		r = Remainder{next, e.without, met}
 	}
 	return r
 }
 
-// explain returns the index of a bug that explains the failure of a run, and the task that leaves it out. The index
-// is -1 if there is none.
-func (k Known) explain(p pool.Pool, r Remainder) (int, pool.Task) {
+// lookPast runs a world past its known failures with all of its faults, since a later failure may need them too. It
+// returns the run with the first failure that is not known. If there is none, the remainder has only the bugs.
+func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
+	for range maxAccepted {
+		r.Met = append(slices.Clip(r.Met), e.bug)
+		if r.Failure.Ended != "" {
+			break
+		}
+		o := pool.Run(p, e.past)
+		if o == nil || o.Failure == nil || o.SpoilsProcess() {
+			break
+		}
+		if isWaived(e.past, o.Failure) { // the world can't go past it
+			break
+		}
+		r.Outcome, r.Task = o, e.past
+		if e = k.explain(p, r); e == nil {
+			return r
+		}
+	}
+	return Remainder{Met: r.Met}
+}
+
+// An explanation says that a known bug is behind the failure of a run.
+type explanation struct {
+	bug int
+	// past is the task that goes past the failure, and without is the one that leaves the bug out.
+	past, without pool.Task
+}
+
+// explain returns nil if no bug explains the failure of a run.
+func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 	surveyed := sync.OnceValue(func() *pool.Outcome {
 		t := unobserved(r.Task)
 		t.Hits = faults.AllClasses
@@ -56,27 +103,28 @@ func (k Known) explain(p pool.Pool, r Remainder) (int, pool.Task) {
 		if !samebug.CoversSymptom(bug.Failure, r.Failure) || bug.Cause == nil && !bug.NeedsNoFault {
 			continue
 		}
-		o, without := surveyed(), r.Task
+		o := surveyed()
 		if o == nil || o.Failure == nil { // its report will say that it does not repeat
 			break
 		}
 		if bug.NeedsNoFault {
-			if slices.Contains(without.Waived, r.Failure.Key) || !bug.suffices(p, r.Task, o, -1) {
-				continue
+			if w, ok := bug.waiverFor(p, r.Task, o); ok {
+				past := waiving(r.Task, w)
+				return &explanation{i, past, past}
 			}
-			without.Waived = append(slices.Clip(without.Waived), r.Failure.Key)
-			return i, without
+			continue
 		}
 		hits := bug.hitsIn(o)
 		if hits == nil || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
+		e := &explanation{i, waiving(r.Task, results.Waiver{Key: r.Failure.Key}), r.Task}
 		for _, hit := range hits {
-			without.Withheld = append(slices.Clip(without.Withheld), hit.Fault.String())
+			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Fault.String())
 		}
-		return i, without
+		return e
 	}
-	return -1, r.Task
+	return nil
 }
 
 // unobserved returns a task for the same run that takes no notes.
@@ -100,7 +148,7 @@ func (b Bug) hitsIn(o *pool.Outcome) []faults.Hit {
 func hitsWithin(cause *plan.Cause, o *pool.Outcome) (hits []faults.Hit) {
 	for _, c := range cause.Forms() {
 		for _, hit := range o.Hits {
-			if hit.Fault.Class() == c.Class && hit.At <= o.Failure.At && samebug.InWindow(c, hit) {
+			if c.Matches(hit.Fault) && hit.At <= o.Failure.At && samebug.InWindow(c, hit) {
 				hits = append(hits, hit)
 			}
 		}

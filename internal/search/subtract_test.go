@@ -1,7 +1,9 @@
 package search
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,7 +14,7 @@ import (
 )
 
 // worldsThat returns worlds whose faults begin a second apart, each at the site that its victim is named after. Fail
-// is given those sites, and returns the signatures of the failures in their order.
+// is given those sites, and returns the messages of the failures in their order. A signature is the first word.
 func worldsThat(fail func(sites []string) []string) pool.Serial {
 	return func(t pool.Task) *pool.Outcome {
 		d := &results.Detail{Case: t.Case}
@@ -26,11 +28,16 @@ func worldsThat(fail func(sites []string) []string) pool.Serial {
 				d.Begun, d.Began = append(d.Begun, i), append(d.Began, at)
 			}
 		}
-		for _, signature := range fail(sites) {
-			if key := uint64(len(signature)); o.Failure == nil && !slices.Contains(t.Waived, key) {
-				o.Failure = failing(signature)
-				o.Failure.Key, o.Failure.At = key, time.Hour
+		o.Waived = make(map[uint64][]uint64)
+		for _, message := range fail(sites) {
+			signature := strings.Fields(message)[0]
+			f := failing(signature)
+			f.Message, f.Key, f.At = message, results.Digest(signature), time.Hour
+			if !isWaived(t, f) {
+				o.Failure = f
+				break
 			}
+			o.Waived[f.Key] = append(o.Waived[f.Key], results.Digest(message))
 		}
 		return o
 	}
@@ -49,6 +56,21 @@ func TestSubtract(t *testing.T) {
 	moved := lostAfter("old line")
 	moved.Relocate = func() *plan.Cause { return lostAfter("ack").Cause }
 	faultless := Bug{Failure: failing("lost"), NeedsNoFault: true}
+	accepted := lostAfter("ack")
+	accepted.IsAccepted = true
+	powerless := lostAfter("ack")
+	powerless.Cause.Kind = "crash"
+	steady := faultless
+	steady.Steady = func(uint64) []uint64 { return []uint64{results.Digest("lost bob")} }
+	// besides returns a program that always has some failures, and more of them after the kill.
+	besides := func(always []string, afterKill ...string) func([]string) []string {
+		return func(sites []string) []string {
+			if slices.Contains(sites, "ack") {
+				return slices.Concat(always, afterKill)
+			}
+			return always
+		}
+	}
 	storm := []faults.Fault{at("kill", "ack"), at("pause", "recovery")}
 
 	for _, c := range []struct {
@@ -56,7 +78,7 @@ func TestSubtract(t *testing.T) {
 		known Bug
 		fail  func(sites []string) []string
 		met   bool
-		left  string // the signature of the failure that remains
+		left  string // the message of the failure that remains
 	}{
 		{"the known bug", lostAfter("ack"), lostIf("ack"), true, ""},
 		{"an edit has moved it", moved, lostIf("ack"), true, ""},
@@ -66,19 +88,48 @@ func TestSubtract(t *testing.T) {
 		{"a bug whose cause is not known", Bug{Failure: failing("lost")}, lostIf(), false, "lost"},
 		{"it needs no fault", faultless, lostIf(), true, ""},
 		{"the same symptom needs a fault", faultless, lostIf("ack"), false, "lost"},
-		{"a later check fails too", faultless, func([]string) []string { return []string{"lost", "late by far"} }, true,
-			"late by far"},
+		{"a later check fails too", faultless, besides([]string{"lost", "late"}), true, "late"},
+		{"a later check fails after the known fault", accepted, besides(nil, "lost", "late"), true, "late"},
+		{"the known fault loses two values", accepted, besides(nil, "lost bob", "lost alice"), true, ""},
+		{"the known bug needs a power failure", powerless, lostIf("ack"), false, "lost"},
+		{"it always names one value", steady, besides([]string{"lost bob"}), true, ""},
+		{"a fault adds another value", steady, besides([]string{"lost bob"}, "lost alice"), true, "lost alice"},
+		{"its values vary by themselves", faultless, besides([]string{"lost bob"}, "lost alice"), true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run, task := worldsThat(c.fail), pool.Task{Case: plan.Case{Given: true, Faults: storm}}
 			r := Known{c.known}.Subtract(run, task, run(task))
 			left := ""
 			if r.Failure != nil {
-				left = r.Failure.Signature[0]
+				left = r.Failure.Message
 			}
 			if met := r.Met != nil; met != c.met || left != c.left {
 				t.Errorf("it has met the bug: %t, and %q is left; want %t and %q", met, left, c.met, c.left)
 			}
 		})
+	}
+}
+
+func TestSteadyMessages(t *testing.T) {
+	file := &plan.File{Message: "lost bob"}
+	runs := 0
+	varying := func() []string {
+		runs++
+		return []string{"lost bob", fmt.Sprint("lost ", runs)}
+	}
+	for _, c := range []struct {
+		name string
+		fail func() []string
+		want int
+	}{
+		{"always the same two", func() []string { return []string{"lost bob", "lost carol"} }, 2},
+		{"after another failure", func() []string { return []string{"late", "lost bob"} }, 1},
+		{"never that of the file", func() []string { return []string{"lost carol"} }, 0},
+		{"they vary", varying, 0},
+	} {
+		run := worldsThat(func([]string) []string { return c.fail() })
+		if got := SteadyMessages(run, file, results.Digest("lost")); len(got) != c.want {
+			t.Errorf("%s: %d messages are steady; want %d", c.name, len(got), c.want)
+		}
 	}
 }

@@ -36,6 +36,16 @@ func (c *Cause) Forms() (list []*Cause) {
 // Needs reports whether the failure needs a fault of some class.
 func (c *Cause) Needs(class string) bool { return class == c.Class || slices.Contains(c.With, class) }
 
+// Admits reports whether a kind of fault of the cause's class can lead to its failure. If that needs a power failure,
+// a plain restart can't.
+func (c *Cause) Admits(kind string) bool {
+	needsPower := c.Kind != "" && faults.CutsPower(faults.Fault{Kind: c.Kind})
+	return !needsPower || faults.CutsPower(faults.Fault{Kind: kind})
+}
+
+// Matches reports whether a fault is like the guilty one, wherever it strikes.
+func (c *Cause) Matches(f faults.Fault) bool { return f.Class() == c.Class && c.Admits(f.Kind) }
+
 // Placed reports whether the fault has met any call.
 func (c *Cause) Placed() bool { return len(c.Sites) > 0 && c.Sites[0].Name != "" }
 

@@ -32,7 +32,7 @@ type Failure struct {
 	// Signature is what samebug.Signature has made of the message. It is nil if the failure was seen from outside of
 	// its world, or if its file has none.
 	Signature Lines `json:"signature,omitempty"`
-	// Key tells it from the other failures of its world; see worker.Options.Waived.
+	// Key tells it from the other failures of its world; see [Waiver].
 	Key uint64 `json:"key,omitempty"`
 	// Anomalies say what went wrong in a world of workload.Serial, as far as the test does not know that already. They
 	// are empty for the test's own checks, and in other tests.

@@ -1,6 +1,7 @@
 package samebug
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -13,6 +14,8 @@ import (
 func coversCause(known, b *plan.Cause) bool {
 	switch {
 	case known.Class != b.Class, !overlap(known, b):
+		return false
+	case !known.Admits(cmp.Or(b.Kind, b.Class)):
 		return false
 	case slices.ContainsFunc(b.With, func(class string) bool { return !known.Needs(class) }):
 		return false

@@ -19,9 +19,20 @@ type withoutKnown struct {
 	Program
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
+	// steady has the messages of files that need no fault; see search.SteadyMessages.
+	steady map[fileAndKey][]uint64
 	// latest is the last world that had a known bug, and met has the files of its bugs.
 	latest search.Remainder
 	met    []string
+}
+
+type fileAndKey struct {
+	name string
+	key  uint64
+}
+
+func newWithoutKnown(p Program) *withoutKnown {
+	return &withoutKnown{Program: p, moved: make(map[string]*plan.Cause), steady: make(map[fileAndKey][]uint64)}
 }
 
 func (p *withoutKnown) Run(c plan.Case, how worker.Options) *pool.Outcome {
@@ -42,7 +53,7 @@ func (p *withoutKnown) RunBranch(b *branches.Branch) *pool.Outcome {
 	return p.subtract(b.Task, o)
 }
 
-func (p *withoutKnown) State() any { return [2]any{p.Program.State(), len(p.moved)} }
+func (p *withoutKnown) State() any { return [3]any{p.Program.State(), len(p.moved), len(p.steady)} }
 
 func (p *withoutKnown) Want(f *results.Failure) {
 	p.met = nil
@@ -79,22 +90,14 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 	if o.Failure == nil {
 		return o
 	}
-	run := func(t pool.Task) *pool.Outcome { return p.Program.Run(t.Case, t.Options) }
 	var names []string
 	var known search.Known
 	for name, file := range accept.Judged(o) {
-		bug := search.Bug{Failure: results.FailureIn(file), NeedsNoFault: file.Cause == nil}
-		bug.Relocate = func() *plan.Cause {
-			if _, done := p.moved[name]; !done {
-				p.moved[name] = accept.Relocate(file, run)
-			}
-			return p.moved[name]
-		}
 		names = append(names, name)
-		known = append(known, bug)
+		known = append(known, p.bugOf(name, file))
 	}
 	t.Case = t.Case.Clone()
-	r := known.Subtract(pool.Serial(run), t, o)
+	r := known.Subtract(pool.Serial(p.runAsItIs), t, o)
 	for _, i := range r.Met {
 		p.latest = r
 		p.met = append(p.met, names[i])
@@ -102,12 +105,34 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 	return p.mark(r.Outcome, p.met)
 }
 
-// mark notes in an outcome which known bugs its world has had, and where their causes are today.
+func (p *withoutKnown) runAsItIs(t pool.Task) *pool.Outcome { return p.Program.Run(t.Case, t.Options) }
+
+// bugOf returns the bug of a file. What takes runs of its own is found out once, when it is first needed.
+func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
+	bug := search.Bug{Failure: results.FailureIn(file), IsAccepted: true, NeedsNoFault: file.Cause == nil}
+	bug.Relocate = func() *plan.Cause {
+		if _, done := p.moved[name]; !done {
+			p.moved[name] = accept.Relocate(file, p.runAsItIs)
+		}
+		return p.moved[name]
+	}
+	bug.Steady = func(key uint64) []uint64 {
+		id := fileAndKey{name, key}
+		if _, done := p.steady[id]; !done {
+			p.steady[id] = search.SteadyMessages(pool.Serial(p.runAsItIs), file, key)
+		}
+		return p.steady[id]
+	}
+	return bug
+}
+
+// mark notes in an outcome which known bugs its world has had, and what has been found out about them.
 func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 	for i, a := range o.Accepted {
 		if a.IsJudged() {
 			o.Accepted[i].Occurred = slices.Contains(met, a.Name)
 			o.Accepted[i].Moved = p.moved[a.Name]
+			o.Accepted[i].Steady = o.Failure != nil && p.steady[fileAndKey{a.Name, o.Failure.Key}] != nil
 		}
 	}
 	return o

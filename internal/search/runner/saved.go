@@ -67,10 +67,13 @@ func (s *testSearch) runSaved() {
 // learnSaved adds a failure that has come from a saved file to the baseline, and reports whether that was possible.
 func (s *testSearch) learnSaved(saved *savedFailures, w search.World) bool {
 	s.t.Helper()
-	if saved.file != nil && s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
+	if saved.file == nil {
+		return s.learn(w.Case)
+	}
+	if s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
 		return true
 	}
-	return s.learn(w.Case)
+	return s.learn(w.Case, saved.file.Name)
 }
 
 // addSaved adds the bug of a saved file that still fails.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"sync/atomic"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
@@ -44,8 +45,8 @@ type Options struct {
 	Unaccept bool `json:"unaccept,omitempty"`
 	// Withheld are the lines of faults that are left out, whether they are drawn or given.
 	Withheld []string `json:"withheld,omitempty"`
-	// Waived are the keys of failures that the world goes past, as if its test accepted them by their names.
-	Waived []uint64 `json:"waived,omitempty"`
+	// Waived are failures that the world goes past, as if its test accepted them by their names.
+	Waived []results.Waiver `json:"waived,omitempty"`
 	// Cover asks for Outcome.Handlers. It has no effect together with Record.
 	Cover bool `json:"cover,omitempty"`
 	// Exact has work take no time, as sim.Config.ExactTime does.

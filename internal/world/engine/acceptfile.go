@@ -28,6 +28,9 @@ func (w *World) AcceptFile(file, reason string) {
 		isMinimized = err == nil && accept.IsMinimized(f)
 	})
 	if err != nil {
+		w.mu.Lock() // the entry keeps this failure from being saved in the place of that file
+		w.accepted.kinds = append(w.accepted.kinds, results.Accepted{Name: file, Reason: reason, File: true, Lifted: true})
+		w.mu.Unlock()
 		w.misused("AcceptFile: %v", err)
 	}
 	if !isMinimized {

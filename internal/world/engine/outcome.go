@@ -64,6 +64,7 @@ func (o *outcome) report() *pool.Outcome {
 			Services:     w.progress.services,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
+			Waived:       w.accepted.wentPast,
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),

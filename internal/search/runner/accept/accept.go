@@ -118,11 +118,14 @@ func Resembles(o *pool.Outcome) bool {
 	return false
 }
 
-// WithoutFault returns the accepted file that has the symptom of a world and needs no fault, or "".
+// WithoutFault returns the accepted file that needs no fault and may cover the failure of a world, or "".
 func WithoutFault(o *pool.Outcome) string {
-	for name, file := range Judged(o) {
+	for a, file := range accepted(o) {
+		if !a.IsJudged() || a.Steady { // the messages of a steady file have been compared already
+			continue
+		}
 		if NeedsNoFault(file) && samebug.CoversSymptom(results.FailureIn(file), o.Failure) {
-			return name
+			return a.Name
 		}
 	}
 	return ""

@@ -171,7 +171,7 @@ func (m *minimizer) slipped(o *pool.Outcome) bool {
 	}
 	for _, hit := range o.Hits {
 		for _, c := range m.avoid {
-			if hit.Fault.Class() == c.Class && samebug.InWindow(c, hit) {
+			if c.Matches(hit.Fault) && samebug.InWindow(c, hit) {
 				return true
 			}
 		}
