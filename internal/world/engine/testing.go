@@ -39,11 +39,12 @@ type testHooks struct {
 	skip     func(output string)
 	onNode   func(f func()) func()
 	choose   func() string
-
-	// Only package testing uses the rest.
-	_ []string
-	_ bool
-	_ bool
+	//lint:ignore U1000 Only package testing uses it.
+	folders []string
+	//lint:ignore U1000 Only package testing uses it.
+	reported bool
+	//lint:ignore U1000 Only package testing uses it.
+	own bool
 }
 
 var (
