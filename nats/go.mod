@@ -8,7 +8,7 @@ require (
 	github.com/nats-io/nats.go v1.48.0
 	github.com/nats-io/nkeys v0.4.12
 	github.com/nats-io/nuid v1.0.1
-	github.com/terrella-go/terrella v0.0.0-20270105201554-3b047aad69c9
+	github.com/terrella-go/terrella v0.0.0-20270105211433-abc1a9e05951
 )
 
 require (
