@@ -15,8 +15,11 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/build/toolchain"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
 )
+
+const withEngine = "-tags=" + gotest.EngineTag
 
 // systems are those for which the library is built with the patched runtime, beside this one.
 var systems = []string{"darwin/arm64", "darwin/amd64", "windows/amd64", "linux/arm64"}
@@ -101,7 +104,7 @@ func build(w io.Writer, system, dir, verb string, args ...string) error {
 	}
 	goos, goarch, _ := strings.Cut(system, "/")
 	env := append(tc.Env(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0")
-	return command(w, dir, toolchain.ForCompilers(env), tc.Command, append([]string{verb}, args...)...)
+	return command(w, dir, toolchain.ForCompilers(env), tc.Command, append([]string{verb, withEngine}, args...)...)
 }
 
 // linkedOtherwise runs worlds in a position-independent program, as macOS, Windows and some distributions
@@ -112,7 +115,8 @@ func linkedOtherwise(w io.Writer) error {
 		return err
 	}
 	for _, how := range []string{"-buildmode=pie", "-ldflags=-linkmode=external"} {
-		if err := command(w, ".", tc.Env(), tc.Command, "test", noVet, how, "-run=^TestPass$", "./sim/testdata/planted"); err != nil {
+		args := []string{"test", noVet, withEngine, how, "-run=^TestPass$", "./sim/testdata/planted"}
+		if err := command(w, ".", tc.Env(), tc.Command, args...); err != nil {
 			return err
 		}
 	}
@@ -127,8 +131,9 @@ func simulatorUnderRace(w io.Writer) error {
 		return err
 	}
 	return errors.Join(
-		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/search/runner/races"),
-		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "-short", "-run=Storms|Promoted", "./sim/services"))
+		command(w, ".", tc.Env(), tc.Command, "test", noVet, withEngine, "-race", "./internal/search/runner/races"),
+		command(w, ".", tc.Env(), tc.Command, "test", noVet, withEngine, "-race", "-short", "-run=Storms|Promoted",
+			"./sim/services"))
 }
 
 // needEmulator installs what the command internal/ci/arm64 needs, unless it is there.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 )
 
 // An Installation is a Go toolchain as its makers released it.
@@ -40,8 +41,12 @@ const suffix = "-terrella"
 // Env returns the variables that Command needs, as "NAME=value".
 func (t *Toolchain) Env() []string { return []string{"GOROOT=" + t.Root, "GOTOOLCHAIN=local"} }
 
-// Go returns a go command of this toolchain to be run in dir, with the environment of this process.
+// Go returns a go command of this toolchain to be run in dir, with the environment of this process. The tests that it
+// builds have the engine, or each of their processes would build itself again. They get no tags from GOFLAGS.
 func (t *Toolchain) Go(dir string, args ...string) *exec.Cmd {
+	if len(args) > 0 && args[0] == "test" {
+		args = append([]string{"test"}, gotest.WithEngine(args[1:], "")...)
+	}
 	cmd := exec.Command(t.Command, args...)
 	cmd.Dir = dir
 	cmd.Env = append(cmd.Environ(), t.Env()...)

@@ -29,7 +29,8 @@ func TestMain(m *testing.M) {
 	// What the tests build has these sources: the go command, which keeps results, is to know that
 	// they matter.
 	sources, _ := filepath.Glob(filepath.Join("..", "..", "..", "sim", "*.go"))
-	for _, name := range sources {
+	engine, _ := filepath.Glob(filepath.Join("..", "..", "world", "engine", "*.go"))
+	for _, name := range append(sources, engine...) {
 		os.Stat(name)
 	}
 	code := m.Run()
