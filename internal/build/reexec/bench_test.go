@@ -24,16 +24,17 @@ func BenchmarkStart(b *testing.B) {
 		b.Fatal(err)
 	}
 	dir := serverModule(b)
-	named := append(os.Environ(), "GOTOOLCHAIN="+tc.Name,
+	plain := append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off")
+	named := append(slices.Clip(plain), "GOTOOLCHAIN="+tc.Name, "GOFLAGS=-mod=mod -tags=terrella",
 		"PATH="+tc.Path+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	ways := []struct {
 		name, pkg string
 		env       []string
 		took      []time.Duration
 	}{
-		{name: "plain", pkg: "./plain", env: os.Environ()},
+		{name: "plain", pkg: "./plain", env: plain},
 		{name: "worlds", pkg: "./worlds", env: named},
-		{name: "two-builds", pkg: "./worlds", env: os.Environ()},
+		{name: "two-builds", pkg: "./worlds", env: plain},
 	}
 	start := func(edit int) {
 		for i := range ways {
@@ -43,7 +44,7 @@ func BenchmarkStart(b *testing.B) {
 				b.Fatal(err)
 			}
 			cmd := exec.Command("go", "test", w.pkg)
-			cmd.Dir, cmd.Env = dir, append(w.env, "GOFLAGS=-mod=mod", "GOWORK=off")
+			cmd.Dir, cmd.Env = dir, w.env
 			began := time.Now()
 			if out, err := cmd.CombinedOutput(); err != nil {
 				b.Fatalf("%v\n%s", err, out)

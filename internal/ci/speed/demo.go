@@ -50,6 +50,21 @@ func quickTests(tree string) (map[string]float64, error) {
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
+// firstTest measures the first plain go test of a package with a world, with empty caches.
+func firstTest(tree string) (map[string]float64, error) {
+	dir, err := os.MkdirTemp("", "terrella-speed-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	clone := filepath.Join(dir, "clone")
+	took, err := run(dir, [][]string{
+		{"git", "clone", "--quiet", "--shared", tree, clone},
+		{"go", "-C", clone, "test", "-run=^TestPass$", "./sim/testdata/planted"},
+	})
+	return map[string]float64{"cpu": took.cpu.Seconds()}, err
+}
+
 // firstInit measures the first terrella init of examples/stack. As after go install, the caches have only what building
 // the command has left there.
 func firstInit(tree string) (map[string]float64, error) {
