@@ -5,7 +5,7 @@
 //	go run -C test ./exact            # 3,000 worlds of each program, which takes long
 //	go run -C test ./exact -runs 25   # what CI does
 //	go run -C test ./exact -only real # 300 worlds of each program of examples/real
-//	go run -C test ./exact -alone     # the second time, each world has a process of its own: none depends on those before it
+//	go run -C test ./exact -alone     # the second time, each world has its own process, so none depends on another
 //
 // With -known it compares seeds of all examples with what they came to when a list of them was written,
 // and replays failure files of that time. A change that is meant to move no schedule is checked so.
