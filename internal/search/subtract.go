@@ -71,13 +71,16 @@ func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
 			break
 		}
 		o := pool.Run(p, e.past)
-		if o == nil || o.Failure == nil || o.SpoilsProcess() {
+		if o == nil || o.Failure == nil {
 			break
 		}
 		if isWaived(e.past, o.Failure) { // the world can't go past it
 			break
 		}
 		r.Outcome, r.Task = o, e.past
+		if o.SpoilsProcess() { // no further run could explain it
+			return r
+		}
 		if e = k.explain(p, r); e == nil {
 			return r
 		}

@@ -133,3 +133,19 @@ func TestSteadyMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestKnownFailureHidesNoLaterDeath(t *testing.T) {
+	worlds := worldsThat(func(sites []string) []string { return slices.Repeat([]string{"lost"}, len(sites)) })
+	run := pool.Serial(func(t pool.Task) *pool.Outcome {
+		if t.Waived != nil {
+			return pool.Dead(t, "the worker has died")
+		}
+		return worlds(t)
+	})
+	bug := lostAfter("ack")
+	bug.IsAccepted = true
+	task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{{Kind: "kill", Groups: [][]string{{"ack"}}}}}}
+	if r := (Known{bug}).Subtract(run, task, run(task)); !r.Died {
+		t.Errorf("what is left is %+v; want the death of the worker", r.Failure)
+	}
+}

@@ -16,7 +16,7 @@ func demo(tree string) (map[string]float64, error) {
 	}
 	defer os.RemoveAll(dir)
 	dir = filepath.Join(dir, "caches")
-	first, err := runInClone(tree, dir, "./internal/demo")
+	first, err := runInClone(tree, dir, "run", "./internal/demo")
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +29,7 @@ func demo(tree string) (map[string]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	again, err := runInClone(tree, dir, "./internal/demo")
+	again, err := runInClone(tree, dir, "run", "./internal/demo")
 	return map[string]float64{
 		"empty-real": first.real.Seconds(), "empty-cpu": first.cpu.Seconds(),
 		"restored-real": again.real.Seconds(), "restored/empty": again.cpu.Seconds() / first.cpu.Seconds(),
@@ -46,7 +46,7 @@ func quickTests(tree string) (map[string]float64, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	took, err := runInClone(tree, dir, "./internal/ci")
+	took, err := runInClone(tree, dir, "run", "./internal/ci")
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
@@ -57,11 +57,7 @@ func firstTest(tree string) (map[string]float64, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	clone := filepath.Join(dir, "clone")
-	took, err := run(dir, [][]string{
-		{"git", "clone", "--quiet", "--shared", tree, clone},
-		{"go", "-C", clone, "test", "-run=^TestPass$", "./sim/testdata/planted"},
-	})
+	took, err := runInClone(tree, dir, "test", "-run=^TestPass$", "./sim/testdata/planted")
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
@@ -82,12 +78,12 @@ func firstInit(tree string) (map[string]float64, error) {
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
-// runInClone calls go run in a new clone of a tree's last commit.
+// runInClone runs a go command in a new clone of a tree's last commit.
 func runInClone(tree, dir string, args ...string) (cost, error) {
 	clone := filepath.Join(dir, "clone")
 	return run(dir, [][]string{
 		{"git", "clone", "--quiet", "--shared", tree, clone},
-		append([]string{"go", "-C", clone, "run"}, args...),
+		append([]string{"go", "-C", clone}, args...),
 	})
 }
 

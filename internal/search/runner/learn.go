@@ -30,9 +30,9 @@ func (r *Runner) checkKnown(name string) error {
 	return err
 }
 
-// learn adds the failures of a world to the baseline, and reports whether the test knows all of them then. If the world
-// is that of a saved file, that file stays in any case.
-func (s *testSearch) learn(c plan.Case, saved ...string) (isKnown bool) {
+// learn adds the failures of a world to the baseline, and reports whether the test knows all of them then. Origin is
+// the saved file that the case has come from, or empty. That file stays in any case.
+func (s *testSearch) learn(c plan.Case, origin string) (isKnown bool) {
 	s.t.Helper()
 	for range search.MaxBugs {
 		o := s.host.Run(pool.Task{Case: c})
@@ -50,7 +50,7 @@ func (s *testSearch) learn(c plan.Case, saved ...string) (isKnown bool) {
 			return true
 		}
 		if file := result.Saved.File; file == nil || !accept.IsMinimized(file) || !s.addKnown(result.Saved.Name) {
-			if !slices.Contains(saved, result.Saved.Name) {
+			if result.Saved.Name != origin {
 				pipeline.Discard(result.Saved.Name) // the search reports this failure as usual
 			}
 			return false

@@ -144,7 +144,7 @@ func (r *Runner) Known(c plan.Case) *pool.Outcome {
 	r.t.Helper()
 	r.host.around.save()
 	if r.UpdatesBaseline() {
-		(&testSearch{Runner: r}).learn(c)
+		(&testSearch{Runner: r}).learn(c, "")
 	}
 	o := r.host.Run(pool.Task{Case: c})
 	if o.Failure != nil || !slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {

@@ -68,7 +68,7 @@ func (s *testSearch) runSaved() {
 func (s *testSearch) learnSaved(saved *savedFailures, w search.World) bool {
 	s.t.Helper()
 	if saved.file == nil {
-		return s.learn(w.Case)
+		return s.learn(w.Case, "")
 	}
 	if s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
 		return true

@@ -207,7 +207,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 		}
 		if s.UpdatesBaseline() {
 			p.stop()
-			isKnown := s.learn(w.Case)
+			isKnown := s.learn(w.Case, "")
 			p.start()
 			if isKnown {
 				continue
