@@ -19,8 +19,8 @@ type Bug struct {
 	IsAccepted bool
 	// NeedsNoFault says that it was minimized to a world without faults.
 	NeedsNoFault bool
-	// Steady, unless it is nil, is [SteadyMessages] for a bug that needs no fault.
-	Steady func(key uint64) []uint64
+	// Twins, unless it is nil, limits a bug that needs no fault to the values that it names without faults.
+	Twins *Twins
 	// Relocate, unless it is nil, returns the cause as it is after the edits since the bug was saved, or nil.
 	Relocate func() *plan.Cause
 }

@@ -74,7 +74,7 @@ func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
 		if o == nil || o.Failure == nil {
 			break
 		}
-		if isWaived(e.past, o.Failure) { // the world can't go past it
+		if isWaived(e.past, o.Failure.Key) { // the world can't go past it
 			break
 		}
 		r.Outcome, r.Task = o, e.past
@@ -180,6 +180,10 @@ func (b Bug) suffices(p pool.Pool, t pool.Task, o *pool.Outcome, after time.Dura
 	fewer := pool.Run(p, t)
 	return fewer != nil && samebug.CoversSymptom(b.Failure, fewer.Failure)
 }
+
+// Exceeds reports whether the last run has the failure of a bug that needs no fault, but with a value that only its
+// faults have caused.
+func (r Remainder) Exceeds() bool { return r.Failure != nil && isLimited(r.Task, r.Failure.Key) }
 
 // PlainCase returns a case for the last run that lists its faults, and so needs no option to leave any out.
 func (r Remainder) PlainCase() plan.Case {

@@ -28,16 +28,16 @@ func worldsThat(fail func(sites []string) []string) pool.Serial {
 				d.Begun, d.Began = append(d.Begun, i), append(d.Began, at)
 			}
 		}
-		o.Waived = make(map[uint64][]uint64)
+		o.Waived = make(map[uint64]results.Values)
 		for _, message := range fail(sites) {
-			signature := strings.Fields(message)[0]
+			signature, named := strings.Fields(message)[0], results.ValuesIn(message)
 			f := failing(signature)
-			f.Message, f.Key, f.At = message, results.Digest(signature), time.Hour
-			if !isWaived(t, f) {
+			f.Message, f.Key, f.At = message, results.ValuesIn(signature)[0], time.Hour
+			if !slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, named) }) {
 				o.Failure = f
 				break
 			}
-			o.Waived[f.Key] = append(o.Waived[f.Key], results.Digest(message))
+			o.Waived[f.Key] = o.Waived[f.Key].With(named)
 		}
 		return o
 	}
@@ -60,8 +60,6 @@ func TestSubtract(t *testing.T) {
 	accepted.IsAccepted = true
 	powerless := lostAfter("ack")
 	powerless.Cause.Kind = "crash"
-	steady := faultless
-	steady.Steady = func(uint64) []uint64 { return []uint64{results.Digest("lost bob")} }
 	// besides returns a program that always has some failures, and more of them after the kill.
 	besides := func(always []string, afterKill ...string) func([]string) []string {
 		return func(sites []string) []string {
@@ -92,9 +90,6 @@ func TestSubtract(t *testing.T) {
 		{"a later check fails after the known fault", accepted, besides(nil, "lost", "late"), true, "late"},
 		{"the known fault loses two values", accepted, besides(nil, "lost bob", "lost alice"), true, ""},
 		{"the known bug needs a power failure", powerless, lostIf("ack"), false, "lost"},
-		{"it always names one value", steady, besides([]string{"lost bob"}), true, ""},
-		{"a fault adds another value", steady, besides([]string{"lost bob"}, "lost alice"), true, "lost alice"},
-		{"its values vary by themselves", faultless, besides([]string{"lost bob"}, "lost alice"), true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run, task := worldsThat(c.fail), pool.Task{Case: plan.Case{Given: true, Faults: storm}}
@@ -110,27 +105,65 @@ func TestSubtract(t *testing.T) {
 	}
 }
 
-func TestSteadyMessages(t *testing.T) {
-	file := &plan.File{Message: "lost bob"}
-	runs := 0
-	varying := func() []string {
-		runs++
-		return []string{"lost bob", fmt.Sprint("lost ", runs)}
-	}
-	for _, c := range []struct {
-		name string
-		fail func() []string
-		want int
-	}{
-		{"always the same two", func() []string { return []string{"lost bob", "lost carol"} }, 2},
-		{"after another failure", func() []string { return []string{"late", "lost bob"} }, 1},
-		{"never that of the file", func() []string { return []string{"lost carol"} }, 0},
-		{"they vary", varying, 0},
-	} {
-		run := worldsThat(func([]string) []string { return c.fail() })
-		if got := SteadyMessages(run, file, results.Digest("lost")); len(got) != c.want {
-			t.Errorf("%s: %d messages are steady; want %d", c.name, len(got), c.want)
+func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
+	lost := func(values ...any) (messages []string) {
+		for _, value := range values {
+			messages = append(messages, fmt.Sprint("lost ", value))
 		}
+		return messages
+	}
+	always := func(messages []string) func(uint64) []string {
+		return func(uint64) []string { return messages }
+	}
+	fromLuck := func(first uint64, before, after []string) func(uint64) []string {
+		return func(luck uint64) []string {
+			if luck < first {
+				return before
+			}
+			return after
+		}
+	}
+	varying := func(luck uint64) []string { return lost(luck) }
+	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
+
+	for _, c := range []struct {
+		name    string
+		twin    func(luck uint64) []string
+		killed  []string
+		left    string // the message of the failure that remains
+		exceeds bool
+	}{
+		{"the same values", always(lost("bob", "carol")), lost("bob", "carol"), "", false},
+		{"fewer values", always(lost("bob", "carol")), lost("carol"), "", false},
+		{"the fault adds a value", always(lost("bob")), lost("bob", "alice"), "lost alice", true},
+		{"the added value comes first", always(lost("bob")), lost("alice", "bob"), "lost alice", true},
+		{"another check fails first", always([]string{"late", "lost bob"}), lost("alice"), "lost alice", true},
+		{"another schedule adds it too", fromLuck(9, lost("bob"), lost("alice")), lost("bob", "alice"), "", false},
+		{"no schedule adds it", fromLuck(9, lost("bob"), lost("carol")), lost("carol", "alice"), "lost alice", true},
+		{"each schedule has other values", varying, lost("alice"), "", false},
+		{"some schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "", false},
+		{"the world needs its fault to fail", always(nil), lost("bob"), "lost bob", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run := pool.Serial(func(t pool.Task) *pool.Outcome {
+				return worldsThat(func(sites []string) []string {
+					if sites == nil {
+						return c.twin(t.Luck)
+					}
+					return c.killed
+				})(t)
+			})
+			task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{kill}}}
+			bug := Bug{Failure: failing("lost"), NeedsNoFault: true, Twins: new(Twins)}
+			r := Known{bug}.Subtract(run, task, run(task))
+			left := ""
+			if r.Failure != nil {
+				left = r.Failure.Message
+			}
+			if left != c.left || r.Exceeds() != c.exceeds {
+				t.Errorf("%q is left, and exceeds the bug: %t; want %q and %t", left, r.Exceeds(), c.left, c.exceeds)
+			}
+		})
 	}
 }
 

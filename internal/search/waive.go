@@ -1,73 +1,121 @@
 package search
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
 // No world can avoid a bug that needs no fault, so it goes past the failures of that bug. This file decides which
-// failures those are.
+// failures those are, by comparing what they name with the twins of their world, which have its seed and no faults.
 
 func waiving(t pool.Task, w results.Waiver) pool.Task {
 	t.Waived = append(slices.Clip(t.Waived), w)
 	return t
 }
 
-func isWaived(t pool.Task, f *results.Failure) bool {
-	return slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, f.Message) })
+// isWaived reports whether a task goes past all failures with some key.
+func isWaived(t pool.Task, key uint64) bool {
+	return slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Key == key && w.Only == nil })
 }
 
-// waiverFor returns what takes a bug that needs no fault out of a failing world, if the failure is that bug's.
+// isLimited reports whether a task goes past the failures with some key only if they name certain values.
+func isLimited(t pool.Task, key uint64) bool {
+	return !isWaived(t, key) && slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Key == key })
+}
+
+// waiverFor returns what takes a bug that needs no fault out of a failing world, if the failure may be that bug's.
 func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Waiver, ok bool) {
-	f := o.Failure
-	w := results.Waiver{Key: f.Key}
+	w := results.Waiver{Key: o.Failure.Key}
+	d := o.Detail()
 	switch {
-	case isWaived(t, f): // the world can't go past it
+	case isWaived(t, w.Key): // the world can't go past it
 		return w, false
-	case len(o.Detail().Begun) > 0 && b.Steady != nil:
-		w.Only = b.Steady(f.Key)
+	case isLimited(t, w.Key): // it names more than the bug does
+		return w, false
+	case b.Twins == nil, len(d.Begun) == 0:
+		return w, b.suffices(p, t, o, -1)
 	}
-	if w.Only != nil {
-		return w, w.Covers(f.Key, f.Message)
+	b.Twins.choose(t.Case, d.Case.Faults, w.Key)
+	if b.Twins.values(p, 0) == nil {
+		return w, false
 	}
-	return w, b.suffices(p, t, o, -1)
+	w.Only = b.Twins.limit(p, valuesIn(p, unobserved(t), w.Key))
+	return w, true
 }
 
-// steadyRuns is how many worlds have to agree on the messages of a bug.
-const steadyRuns = 16
+// Twins remembers what the twins of the latest world have named, since the worlds of a sweep share them. Each twin has
+// another schedule. The zero value is ready for use.
+type Twins struct {
+	first plan.Case
+	key   uint64
+	named []results.Values
+}
 
-// SteadyMessages returns the digests of all messages of a bug that needs no fault, if they are the same in each world
-// without faults. Any other message, such as one that names another value, is then evidence of a second bug. It returns
-// nil if the messages vary by themselves. The key is the one that the failures of the file have today.
-func SteadyMessages(p pool.Pool, file *plan.File, key uint64) (steady []uint64) {
-	saved, _ := file.Plan.Case() // reading the file has checked it
-	for i := range uint64(steadyRuns) {
-		c := plan.Case{Seed: saved.Seed + i, Start: saved.Start, Given: true}
-		messages := messagesIn(p, c, key)
+// choose turns to the twins of a case, and to the failures with some key.
+func (ts *Twins) choose(c plan.Case, planned []faults.Fault, key uint64) {
+	c = c.Clone()
+	c.Until, c.Haste = 0, plan.Haste{}
+	c.Given = true
+	c.Faults = slices.DeleteFunc(slices.Clone(planned), func(f faults.Fault) bool { return !f.Spec().Setting })
+	if key != ts.key || !reflect.DeepEqual(c, ts.first) {
+		*ts = Twins{first: c, key: key}
+	}
+}
+
+// values returns what a twin names, or nil if it has no such failure. The earlier twins have run.
+func (ts *Twins) values(p pool.Pool, i int) results.Values {
+	if i == len(ts.named) {
+		c := ts.first
+		if i > 0 {
+			c.Luck, c.FIFO = c.Luck+uint64(i), false
+		}
+		ts.named = append(ts.named, valuesIn(p, pool.Task{Case: c}, ts.key))
+	}
+	return ts.named[i]
+}
+
+const (
+	// settledAfter is how many twins in a row have to name nothing new, before a value counts as one that needs a fault.
+	settledAfter = 16
+	// maxAdditions is how many twins may name something new, before the values count as a matter of chance.
+	maxAdditions = 4
+)
+
+// limit returns all values that the bug names without faults, if a world has named others too. Otherwise it returns
+// nil, and so it does if the bug's values depend on the schedule, since they then prove nothing.
+func (ts *Twins) limit(p pool.Pool, named results.Values) results.Values {
+	var usual results.Values
+	for i, additions, last := 0, 0, 0; i <= last+settledAfter; i++ {
+		values := ts.values(p, i)
+		if !usual.Includes(values) {
+			usual = usual.With(values)
+			additions, last = additions+1, i
+		}
 		switch {
-		case !slices.Contains(messages, results.Digest(file.Message)):
+		case usual.Includes(named):
 			return nil
-		case steady != nil && !slices.Equal(messages, steady):
+		case values == nil, additions > maxAdditions:
 			return nil
 		}
-		steady = messages
 	}
-	return steady
+	return usual
 }
 
-// messagesIn returns the sorted digests of a world's messages with some key. The world goes past all of its failures.
-func messagesIn(p pool.Pool, c plan.Case, key uint64) []uint64 {
-	t := waiving(pool.Task{Case: c}, results.Waiver{Key: key})
+// valuesIn returns what a world's failures with some key name. The world goes past all of its failures.
+func valuesIn(p pool.Pool, t pool.Task, key uint64) results.Values {
+	t = waiving(t, results.Waiver{Key: key})
 	for range maxSubtracted {
 		o := pool.Run(p, t)
 		switch {
 		case o == nil:
 			return nil
-		case o.Failure == nil, isWaived(t, o.Failure):
-			return slices.Sorted(slices.Values(o.Waived[key]))
+		case o.Failure == nil, isWaived(t, o.Failure.Key):
+			return o.Waived[key]
 		}
 		t = waiving(t, results.Waiver{Key: o.Failure.Key})
 	}

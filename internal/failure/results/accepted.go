@@ -19,8 +19,8 @@ type Accepted struct {
 	Occurred bool `json:"occurred,omitempty"`
 	// Lifted says that somebody wants to see this kind, so it fails the world as usual.
 	Lifted bool `json:"lifted,omitempty"`
-	// Steady says that the file needs no fault, and that its messages are then always the same. It covers no others.
-	Steady bool `json:"steady,omitempty"`
+	// Exceeded says that the file needs no fault, and that the failure names a value which only faults have caused.
+	Exceeded bool `json:"exceeded,omitempty"`
 	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
 	Moved *plan.Cause `json:"moved,omitempty"`
 }

@@ -58,8 +58,8 @@ type Outcome struct {
 	// Accepted are the kinds of failures that the world accepts. Halted says that one has ended it.
 	Accepted []Accepted `json:"accepted,omitempty"`
 	Halted   bool       `json:"halted,omitempty"`
-	// Waived has the digests of the messages that the world has gone past, by the keys of their waivers.
-	Waived map[uint64][]uint64 `json:"waived,omitempty"`
+	// Waived has the values of the failures that the world has gone past, by the keys of their waivers.
+	Waived map[uint64]Values `json:"waived,omitempty"`
 	// Excused are the exits that faults of disks have explained.
 	Excused Excused `json:"excused,omitempty"`
 	// Faults counts the injected faults by their kinds.

@@ -44,7 +44,7 @@ func Reproduces(a, b *results.Failure) bool {
 	case a.Wrong != "":
 		return true
 	case !multiline(a.Message):
-		return similar(a.Message, b.Message)
+		return similar(a.Message, b.Message) || slices.Equal(Signature(a.Message), Signature(b.Message))
 	case len(a.Signature) == 0 || len(b.Signature) == 0: // no check has failed, as in a data race
 		return true
 	}

@@ -72,6 +72,7 @@ func TestThreeQuestions(t *testing.T) {
 		{"itself", usual, usual, all},
 		{"a world that passes", usual, nil, ""},
 		{"another number", usual, failure(says("the letter 1200 has not been stored")), all},
+		{"a longer list", failure(says("lost: [7]")), failure(says("lost: [7 12 30]")), all},
 		{"another word", usual, failure(says("the payment 7 has not been stored")), notCovered},
 		{"another quoted name", failure(says(`"tmp" is wrong`)), failure(says(`"ledger" is wrong`)), notCovered},
 		{"another message", usual, failure(says("the books don't balance")), onlyRecurs},

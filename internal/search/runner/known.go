@@ -19,20 +19,15 @@ type withoutKnown struct {
 	Program
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
-	// steady has the messages of files that need no fault; see search.SteadyMessages.
-	steady map[fileAndKey][]uint64
+	// twins has those of the files that need no fault.
+	twins map[string]*search.Twins
 	// latest is the last world that had a known bug, and met has the files of its bugs.
 	latest search.Remainder
 	met    []string
 }
 
-type fileAndKey struct {
-	name string
-	key  uint64
-}
-
 func newWithoutKnown(p Program) *withoutKnown {
-	return &withoutKnown{Program: p, moved: make(map[string]*plan.Cause), steady: make(map[fileAndKey][]uint64)}
+	return &withoutKnown{Program: p, moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins)}
 }
 
 func (p *withoutKnown) Run(c plan.Case, how worker.Options) *pool.Outcome {
@@ -53,7 +48,7 @@ func (p *withoutKnown) RunBranch(b *branches.Branch) *pool.Outcome {
 	return p.subtract(b.Task, o)
 }
 
-func (p *withoutKnown) State() any { return [3]any{p.Program.State(), len(p.moved), len(p.steady)} }
+func (p *withoutKnown) State() any { return [2]any{p.Program.State(), len(p.moved)} }
 
 func (p *withoutKnown) Want(f *results.Failure) {
 	p.met = nil
@@ -116,13 +111,10 @@ func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 		}
 		return p.moved[name]
 	}
-	bug.Steady = func(key uint64) []uint64 {
-		id := fileAndKey{name, key}
-		if _, done := p.steady[id]; !done {
-			p.steady[id] = search.SteadyMessages(pool.Serial(p.runAsItIs), file, key)
-		}
-		return p.steady[id]
+	if p.twins[name] == nil {
+		p.twins[name] = new(search.Twins)
 	}
+	bug.Twins = p.twins[name]
 	return bug
 }
 
@@ -132,7 +124,7 @@ func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 		if a.IsJudged() {
 			o.Accepted[i].Occurred = slices.Contains(met, a.Name)
 			o.Accepted[i].Moved = p.moved[a.Name]
-			o.Accepted[i].Steady = o.Failure != nil && p.steady[fileAndKey{a.Name, o.Failure.Key}] != nil
+			o.Accepted[i].Exceeded = o.Accepted[i].Occurred && p.latest.Exceeds()
 		}
 	}
 	return o

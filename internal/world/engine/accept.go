@@ -42,13 +42,13 @@ type acceptance struct {
 	w *World
 
 	kinds    []results.Accepted
-	wanted   *results.Failure    // see program.Want
-	noFiles  bool                // see worker.Options.Unaccept
-	waived   []results.Waiver    // see worker.Options.Waived
-	wentPast map[uint64][]uint64 // see results.Outcome.Waived
-	occurred bool                // a failure was accepted
-	places   []plan.Site         // of the accepted failures; see repeatsFailure
-	others   bool                // at the last one, other goroutines could have run on
+	wanted   *results.Failure          // see program.Want
+	noFiles  bool                      // see worker.Options.Unaccept
+	waived   []results.Waiver          // see worker.Options.Waived
+	wentPast map[uint64]results.Values // see results.Outcome.Waived
+	occurred bool                      // a failure was accepted
+	places   []plan.Site               // of the accepted failures; see repeatsFailure
+	others   bool                      // at the last one, other goroutines could have run on
 
 	baseline *baseline.File            // may be nil
 	updating bool                      // all findings are accepted, since they are about to be written to the baseline
@@ -74,15 +74,15 @@ func (a *acceptance) waives(f *failure) bool {
 	if a.waived == nil {
 		return false
 	}
-	key := f.key()
-	if !slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, f.Message) }) {
+	key, named := f.key(), f.values()
+	if !slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, named) }) {
 		return false
 	}
 	if a.wentPast == nil {
-		a.wentPast = make(map[uint64][]uint64)
+		a.wentPast = make(map[uint64]results.Values)
 	}
-	if digest := results.Digest(f.Message); !slices.Contains(a.wentPast[key], digest) {
-		a.wentPast[key] = append(a.wentPast[key], digest)
+	if !a.wentPast[key].Includes(named) {
+		a.wentPast[key] = a.wentPast[key].With(named)
 	}
 	return true
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -44,6 +45,7 @@ func (w *World) noteGist(f *failure) {
 		}
 		for _, p := range problemsIn(f.args) {
 			f.gist = strings.ReplaceAll(f.gist, p.Error(), "# is "+string(p.Wrong))
+			f.named = append(f.named, p.Values...)
 		}
 		if f.Property == "" { // one function may have several checks with the same words
 			f.file = place.FileOf(f.Site)
@@ -56,6 +58,15 @@ func (f *failure) key() uint64 {
 	sum := fnv.New64a()
 	fmt.Fprintln(sum, f.Property, f.Site.File, f.Site.Line, f.differs, samebug.Signature(cmp.Or(f.gist, f.Message)))
 	return sum.Sum64()
+}
+
+// values returns what a failure names. Its message shows only the first of the values that a check has stated as data.
+func (f *failure) values() results.Values {
+	stated := results.ValuesOf(slices.Concat(f.named, f.problem.Values))
+	if stated != nil && f.args == nil { // the words are ours
+		return stated
+	}
+	return stated.With(results.ValuesIn(cmp.Or(f.gist, f.Message)))
 }
 
 // signature returns that of the world's failure. The world has ended.

@@ -10,13 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -442,10 +441,11 @@ func (w *World) FailNow() {
 type failure struct {
 	results.Failure
 
-	args     []any  // of which the user's code has made the message
-	differs  string // what differs from a serial order, without values
-	gist     string // the message without its data
-	file     string // of the site, if the signature needs its line
+	args     []any    // of which the user's code has made the message
+	differs  string   // what differs from a serial order, without values
+	gist     string   // the message without its data
+	named    []string // the values in that data
+	file     string   // of the site, if the signature needs its line
 	problem  trace.Problem
 	stack    []byte // of a panic
 	asserted place.Assertion

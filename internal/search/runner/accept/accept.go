@@ -121,7 +121,7 @@ func Resembles(o *pool.Outcome) bool {
 // WithoutFault returns the accepted file that needs no fault and may cover the failure of a world, or "".
 func WithoutFault(o *pool.Outcome) string {
 	for a, file := range accepted(o) {
-		if !a.IsJudged() || a.Steady { // the messages of a steady file have been compared already
+		if !a.IsJudged() || a.Exceeded {
 			continue
 		}
 		if NeedsNoFault(file) && samebug.CoversSymptom(results.FailureIn(file), o.Failure) {
