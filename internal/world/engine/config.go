@@ -7,12 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 

@@ -7,13 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/build/reexec"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"

@@ -11,11 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"pgregory.net/rapid"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/kernel/turn"
 )

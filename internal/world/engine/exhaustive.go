@@ -6,13 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/build/reexec"
 	"github.com/terrella-go/terrella/internal/build/reexec/link"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/runner"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 

@@ -13,12 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"

@@ -4,9 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/node"

@@ -10,10 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )

@@ -5,11 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/build/reexec"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/world/api"
 )
 
 // flags are the -sim flags of a test binary.

@@ -9,11 +9,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/node"

@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/stack/container"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/machine/goproc"
 	"github.com/terrella-go/terrella/internal/world/node"

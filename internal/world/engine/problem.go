@@ -4,9 +4,8 @@ import (
 	"errors"
 	"reflect"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/secrets"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )

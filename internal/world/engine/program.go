@@ -5,8 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/failure/baseline"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -14,6 +12,7 @@ import (
 	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/world/kernel"

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/world/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/kernel/patched"

@@ -6,12 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/kernel"

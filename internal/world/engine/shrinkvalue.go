@@ -8,11 +8,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"pgregory.net/rapid"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/world/api"
 )
 
 // Simplify implements [runner.Program]: rapid makes the drawn values of a case simpler.

@@ -7,13 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
 	"github.com/terrella-go/terrella/internal/search/worker"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/place"
 	"github.com/terrella-go/terrella/internal/world/trace"

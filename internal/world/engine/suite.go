@@ -9,13 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/world/api"
-
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/suite"
+	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 	"github.com/terrella-go/terrella/internal/world/kernel"
