@@ -80,7 +80,7 @@ func (ts *Twins) values(p pool.Pool, i int) results.Values {
 }
 
 const (
-	// settledAfter is how many twins in a row have to name nothing new, before a value counts as one that needs a fault.
+	// settledAfter is how many twins in a row have to name nothing new, before a value counts as needing a fault.
 	settledAfter = 16
 	// maxAdditions is how many twins may name something new, before the values count as a matter of chance.
 	maxAdditions = 4

@@ -50,15 +50,25 @@ func quickTests(tree string) (map[string]float64, error) {
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
-// firstTest measures the first plain go test of a package with a world, with empty caches.
+// firstTest measures the first plain go test of a package with a world: with empty caches, and then in another clone.
+// That one finds the toolchain and the standard library in the caches, but none of its module's packages.
 func firstTest(tree string) (map[string]float64, error) {
 	dir, err := os.MkdirTemp("", "terrella-speed-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	took, err := runInClone(tree, dir, "test", "-run=^TestPass$", "./sim/testdata/planted")
-	return map[string]float64{"cpu": took.cpu.Seconds()}, err
+	test := []string{"test", "-run=^TestPass$", "./sim/testdata/planted"}
+	empty, err := runInClone(tree, dir, test...)
+	if err != nil {
+		return nil, err
+	}
+	other := filepath.Join(dir, "other")
+	moved, err := run(dir, [][]string{
+		{"git", "clone", "--quiet", "--shared", tree, other},
+		append([]string{"go", "-C", other}, test...),
+	})
+	return map[string]float64{"empty": empty.cpu.Seconds(), "new-module": moved.cpu.Seconds()}, err
 }
 
 // firstInit measures the first terrella init of examples/stack. As after go install, the caches have only what building

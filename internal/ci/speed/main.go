@@ -53,8 +53,10 @@ var measurements = []measurement{
 	}, run: demo, guarded: "empty-cpu", rounds: 1},
 	{rows: []row{{"cpu", "the quick tests with empty caches, CPU time", seconds}},
 		run: quickTests, guarded: "cpu", rounds: 1},
-	{rows: []row{{"cpu", "the first plain `go test` with empty caches, CPU time", seconds}},
-		run: firstTest, guarded: "cpu", rounds: 1},
+	{rows: []row{
+		{"empty", "the first plain `go test` with empty caches, CPU time", seconds},
+		{"new-module", "the first plain `go test` in a new module, CPU time", seconds},
+	}, run: firstTest, guarded: "new-module", rounds: 1},
 	{rows: []row{{"cpu", "the first `terrella init` of `examples/stack` with empty caches, CPU time", seconds}},
 		run: firstInit, guarded: "cpu", rounds: 1},
 	{rows: []row{
