@@ -35,7 +35,7 @@ const (
 // faults that fell into the window of a bug, so a second bug with the same symptom still fails it. That takes a few
 // runs for each bug, where minimizing takes hundreds.
 func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
-	r := Remainder{Outcome: o, Task: t}
+	r, triedRestarts := Remainder{Outcome: o, Task: t}, false
 	left := maxSubtracted
 	if slices.ContainsFunc(k, func(b Bug) bool { return b.IsAccepted }) {
 		left = maxAccepted
@@ -52,6 +52,14 @@ func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
 				return later
 			}
 			met = later.Met
+			if bug.needsPowerFailure() && !triedRestarts {
+				triedRestarts = true
+				milder := k.withPlainRestarts(p, r)
+				if milder.Outcome != nil && samebug.CoversSymptom(bug.Failure, milder.Failure) {
+					milder.Met = append(met, milder.Met...)
+					return milder
+				}
+			}
 		}
 		next := pool.Run(p, e.without)
 		if next == nil || next.Died {
@@ -86,6 +94,31 @@ func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
 		}
 	}
 	return Remainder{Met: r.Met}
+}
+
+func (b Bug) needsPowerFailure() bool { return !b.Cause.Admits("kill") }
+
+// withPlainRestarts returns what is left of a world whose power failures only kill the processes. A power failure may
+// keep all data too, so a bug that needs it to lose some must not hide one that any restart shows. The remainder is
+// empty if the world has no power failure.
+func (k Known) withPlainRestarts(p pool.Pool, r Remainder) Remainder {
+	t := r.Task
+	t.Case, t.Withheld = r.PlainCase(), nil
+	isMilder := false
+	for i, f := range t.Faults {
+		if f.Kind == "crash" {
+			t.Faults[i].Kind, t.Faults[i].Params = "kill", nil
+			isMilder = true
+		}
+	}
+	if !isMilder {
+		return Remainder{}
+	}
+	o := pool.Run(p, t)
+	if o == nil {
+		return Remainder{}
+	}
+	return k.Subtract(p, t, o)
 }
 
 // An explanation says that a known bug is behind the failure of a run.

@@ -123,6 +123,14 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 			return after
 		}
 	}
+	everyOther := func(failing uint64) func(uint64) []string {
+		return func(luck uint64) []string {
+			if luck%2 != failing {
+				return nil
+			}
+			return lost("bob")
+		}
+	}
 	varying := func(luck uint64) []string { return lost(luck) }
 	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
 
@@ -141,7 +149,10 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 		{"another schedule adds it too", fromLuck(9, lost("bob"), lost("alice")), lost("bob", "alice"), "", false},
 		{"no schedule adds it", fromLuck(9, lost("bob"), lost("carol")), lost("carol", "alice"), "lost alice", true},
 		{"each schedule has other values", varying, lost("alice"), "", false},
-		{"some schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "", false},
+		{"every other schedule passes", everyOther(0), lost("bob", "alice"), "lost alice", true},
+		{"the world's own schedule passes", everyOther(1), lost("bob", "alice"), "lost alice", true},
+		{"it passes, but others have the value", everyOther(1), lost("bob"), "", false},
+		{"nearly all schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "", false},
 		{"the world needs its fault to fail", always(nil), lost("bob"), "lost bob", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -164,6 +175,27 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 				t.Errorf("%q is left, and exceeds the bug: %t; want %q and %t", left, r.Exceeds(), c.left, c.exceeds)
 			}
 		})
+	}
+}
+
+func TestLossAtAPowerFailureHidesNoneAtEachRestart(t *testing.T) {
+	bug := lostAfter("ack")
+	bug.IsAccepted, bug.Cause.Kind = true, "crash"
+	crash := faults.Fault{Kind: "crash", Groups: [][]string{{"ack"}}}
+	task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{crash}}}
+	for _, anyRestart := range []bool{false, true} {
+		run := pool.Serial(func(t pool.Task) *pool.Outcome {
+			return worldsThat(func(sites []string) []string {
+				if sites != nil && (anyRestart || t.Faults[0].Kind == "crash") {
+					return []string{"lost"}
+				}
+				return nil
+			})(t)
+		})
+		r := Known{bug}.Subtract(run, task, run(task))
+		if fails := r.Failure != nil; fails != anyRestart || r.Met == nil {
+			t.Errorf("if any restart loses data is %t, the world fails: %t, and has met %v", anyRestart, fails, r.Met)
+		}
 	}
 }
 

@@ -41,11 +41,16 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 		return w, b.suffices(p, t, o, -1)
 	}
 	b.Twins.choose(t.Case, d.Case.Faults, w.Key)
-	if b.Twins.values(p, 0) == nil {
-		return w, false
+	named := valuesIn(p, unobserved(t), w.Key)
+	switch usual, areAll := b.Twins.collect(p, named); {
+	case usual != nil && usual.Includes(named):
+		return w, true
+	case areAll:
+		w.Only = usual
+		return w, true
 	}
-	w.Only = b.Twins.limit(p, valuesIn(p, unobserved(t), w.Key))
-	return w, true
+	// The values prove nothing, so it only counts whether the world fails without its faults.
+	return w, b.Twins.values(p, 0) != nil
 }
 
 // Twins remembers what the twins of the latest world have named, since the worlds of a sweep share them. Each twin has
@@ -80,30 +85,37 @@ func (ts *Twins) values(p pool.Pool, i int) results.Values {
 }
 
 const (
-	// settledAfter is how many twins in a row have to name nothing new, before a value counts as needing a fault.
+	// settledAfter is how many failing twins in a row have to name nothing new, before a value counts as needing a
+	// fault. If so many twins pass from the start, the bug counts as absent from their world.
 	settledAfter = 16
 	// maxAdditions is how many twins may name something new, before the values count as a matter of chance.
 	maxAdditions = 4
+	// maxTwins is enough for a bug that shows in a quarter of the schedules. A rarer one leaves most worlds to others.
+	maxTwins = 96
 )
 
-// limit returns all values that the bug names without faults, if a world has named others too. Otherwise it returns
-// nil, and so it does if the bug's values depend on the schedule, since they then prove nothing.
-func (ts *Twins) limit(p pool.Pool, named results.Values) results.Values {
-	var usual results.Values
-	for i, additions, last := 0, 0, 0; i <= last+settledAfter; i++ {
-		values := ts.values(p, i)
-		if !usual.Includes(values) {
+// collect returns what the twins name, and stops once that includes some wanted values. It reports whether it has
+// found all that the bug names without faults.
+func (ts *Twins) collect(p pool.Pool, wanted results.Values) (usual results.Values, areAll bool) {
+	additions, repeats := 0, 0
+	for i := range maxTwins {
+		switch values := ts.values(p, i); {
+		case values == nil:
+		case usual.Includes(values):
+			repeats++
+		default:
 			usual = usual.With(values)
-			additions, last = additions+1, i
+			additions, repeats = additions+1, 0
 		}
 		switch {
-		case usual.Includes(named):
-			return nil
-		case values == nil, additions > maxAdditions:
-			return nil
+		case usual == nil && i < settledAfter:
+		case usual == nil, usual.Includes(wanted), additions > maxAdditions:
+			return usual, false
+		case repeats == settledAfter:
+			return usual, true
 		}
 	}
-	return usual
+	return usual, false
 }
 
 // valuesIn returns what a world's failures with some key name. The world goes past all of its failures.

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -91,8 +92,15 @@ func (r *Runner) strictWorlds(file *plan.File) trial.Worlds {
 		strict := t
 		strict.Unaccept = true
 		o := r.host.Run(strict)
-		if o.Failure != nil && !samebug.Recurs(results.FailureIn(file), o.Failure) {
+		switch {
+		case o.Failure == nil, samebug.CoversSymptom(results.FailureIn(file), o.Failure):
+			return o
+		case !samebug.Recurs(results.FailureIn(file), o.Failure):
 			return r.host.Run(t)
+		}
+		// An edit may have reworded the failure. But a known one that merely looks alike must not keep it alive.
+		if usual := r.host.Run(t); usual.AvoidedFile() {
+			return usual
 		}
 		return o
 	}
@@ -107,6 +115,10 @@ func (r *Runner) stillOccurs(name string) (yes bool, verdict string) {
 		return false, err.Error()
 	}
 	c, _ := file.Plan.Case() // was read already
+	isMet := func(a results.Accepted) bool { return a.Name == name && a.Occurred }
+	if slices.ContainsFunc(r.host.Run(pool.Task{Case: c}).Accepted, isMet) { // perhaps after another known failure
+		return true, ""
+	}
 	t := trial.New(r.strictWorlds(file), &options.File{Name: name, File: file}, c, false).Search()
 	switch verdict := t.Judge(); {
 	case verdict.Fails():

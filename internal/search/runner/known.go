@@ -21,9 +21,10 @@ type withoutKnown struct {
 	moved map[string]*plan.Cause
 	// twins has those of the files that need no fault.
 	twins map[string]*search.Twins
-	// latest is the last world that had a known bug, and met has the files of its bugs.
-	latest search.Remainder
-	met    []string
+	// latest is what was left of the last world that had a known bug. That world has a case, and met the bugs of files.
+	latest     search.Remainder
+	latestCase plan.Case
+	met        []string
 }
 
 func newWithoutKnown(p Program) *withoutKnown {
@@ -37,7 +38,7 @@ func (p *withoutKnown) Run(c plan.Case, how worker.Options) *pool.Outcome {
 	}
 	// The steps of this run are compared with the last run of that world, which has left something out.
 	how.Withheld, how.Waived = p.latest.Task.Withheld, p.latest.Task.Waived
-	return p.mark(p.Program.Run(c, how), p.met)
+	return p.mark(p.Program.Run(p.latest.Task.Case, how), p.met)
 }
 
 func (p *withoutKnown) RunBranch(b *branches.Branch) *pool.Outcome {
@@ -76,7 +77,7 @@ func (p *withoutKnown) asItRan(c plan.Case) plan.Case {
 }
 
 func (p *withoutKnown) isLatest(c plan.Case, how worker.Options) bool {
-	return p.met != nil && !how.Unaccept && reflect.DeepEqual(p.latest.Task.Case, c.Clone())
+	return p.met != nil && !how.Unaccept && reflect.DeepEqual(p.latestCase, c.Clone())
 }
 
 // subtract returns what is left of the first run of a task without the known bugs.
@@ -94,8 +95,11 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 	t.Case = t.Case.Clone()
 	r := known.Subtract(pool.Serial(p.runAsItIs), t, o)
 	for _, i := range r.Met {
-		p.latest = r
+		p.latest, p.latestCase = r, t.Case
 		p.met = append(p.met, names[i])
+	}
+	if r.Failure == nil { // the world has had its faults, although the last run may lack all of them
+		r.Faults, r.Fit = o.Faults, o.Fit
 	}
 	return p.mark(r.Outcome, p.met)
 }

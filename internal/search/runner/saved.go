@@ -12,6 +12,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/migrate"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -70,7 +72,8 @@ func (s *testSearch) learnSaved(saved *savedFailures, w search.World) bool {
 	if saved.file == nil {
 		return s.learn(w.Case, "")
 	}
-	if s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
+	isAsSaved := samebug.CoversSymptom(results.FailureIn(saved.file.File), w.Failure)
+	if isAsSaved && s.mayLearn(w.Outcome) && s.addKnown(saved.file.Name) {
 		return true
 	}
 	return s.learn(w.Case, saved.file.Name)

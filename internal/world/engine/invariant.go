@@ -16,6 +16,8 @@ type invariant struct {
 	what  string // for reports of its CPU, and of a panic in it
 	at    plan.Site
 	check func() error
+	// passed is the latest of its failures that the world has gone past, or nil.
+	passed *string
 }
 
 // idle has what is done whenever all goroutines of a world wait.
@@ -36,7 +38,8 @@ type idle struct {
 // Invariant implements [api.World].
 func (w *World) Invariant(name string, check func() error) {
 	w.mu.Lock()
-	w.idle.invariants = append(w.idle.invariants, invariant{name, "invariant " + name, place.Caller(), check})
+	inv := invariant{name: name, what: "invariant " + name, at: place.Caller(), check: check}
+	w.idle.invariants = append(w.idle.invariants, inv)
 	w.mu.Unlock()
 	w.idle.watchIdle()
 }
@@ -94,11 +97,7 @@ func (watch *idle) checkInvariants(all []invariant) {
 		inv, began := &all[0], kernel.WorldTime()
 		kernel.Label(&inv.what)
 		if err := inv.check(); err != nil {
-			watch.w.failWith(&failure{
-				Failure: results.Failure{Property: inv.name, Message: unlabelled(err.Error()), Site: inv.at},
-				args:    []any{err},
-			})
-			watch.w.endAtFailure()
+			watch.failInvariant(inv, err)
 		}
 		if kernel.WorldTime().Sub(began) >= time.Second {
 			watch.failUnchecked(inv, "a call of its function has blocked for a second or more of virtual time, in which no "+
@@ -106,6 +105,21 @@ func (watch *idle) checkInvariants(all []invariant) {
 		}
 	}
 	watch.setDue(nil)
+}
+
+// failInvariant ends the world, unless the search has asked it to go past known failures.
+func (watch *idle) failInvariant(inv *invariant, err error) {
+	w, message := watch.w, unlabelled(err.Error())
+	if inv.passed != nil && *inv.passed == message { // it stays wrong, and is checked as often as time moves
+		return
+	}
+	w.failWith(&failure{
+		Failure: results.Failure{Property: inv.name, Message: message, Site: inv.at}, args: []any{err},
+	})
+	if w.accepted.waived == nil || w.failsTest() {
+		w.endAtFailure()
+	}
+	inv.passed = &message
 }
 
 func (watch *idle) setDue(due []invariant) {

@@ -100,7 +100,14 @@ func Saved(o *pool.Outcome, f *options.File) bool {
 		if options.FromHome(a.Name) == options.FromHome(f.Name) {
 			return true
 		}
-		if IsMinimized(known) && IsMinimized(f.File) && samebug.Covers(results.FailureIn(known), results.FailureIn(f.File)) {
+		bug, saved := results.FailureIn(known), results.FailureIn(f.File)
+		switch {
+		case !IsMinimized(known):
+		case IsMinimized(f.File):
+			if samebug.Covers(bug, saved) {
+				return true
+			}
+		case a.Occurred && o.Failure == nil && samebug.CoversSymptom(bug, saved): // only its run can tell its cause
 			return true
 		}
 	}
