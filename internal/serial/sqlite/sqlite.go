@@ -55,7 +55,7 @@ func (d *Database) Has(file string) bool {
 	return file == d.File || strings.HasPrefix(file, d.File+"-")
 }
 
-// Read returns the rows of all ordinary tables.
+// Read returns the rows of all ordinary tables, and the texts of the tables for full-text search.
 func (d *Database) Read() (s state.State, err error) {
 	var files []provision.File
 	for _, suffix := range []string{"", "-wal", "-journal"} {
@@ -86,10 +86,12 @@ func dump(files []provision.File) ([]byte, error) {
 }
 
 // commands write a query for each table, and run those. Each line of the output is a table or a row,
-// as JSON. Virtual tables and their shadow tables are indexes, whose rows depend on their history.
+// as JSON. A virtual table for full-text search keeps its texts in a shadow table such as notes_content. All other
+// shadow tables are indexes, whose rows depend on their history.
 const commands = `
 create temp view own as select name as tab from pragma_table_list
-	where schema = 'main' and type = 'table' and name not like 'sqlite\_%' escape '\' order by name;
+	where schema = 'main' and name not glob 'sqlite_*' and (type = 'table' or type = 'shadow' and name glob '*_content')
+	order by name;
 create temp view numbered as select tab, name from own, pragma_table_info(tab)
 	where pk > 0 group by tab having count(*) = 1 and lower(type) = 'integer';
 .once /copy/queries

@@ -33,17 +33,26 @@ const (
 	columnsQuery = `select json_object('Database', table_schema, 'Table', table_name, 'Name', column_name,
 			'Key', column_key)
 		from information_schema.columns where` + usersOwn + `and concat(table_schema, '.', table_name) not in (
-			select concat(table_schema, '.', table_name) from information_schema.views where` + usersOwn + `)
+			select concat(table_schema, '.', table_name) from information_schema.tables
+			where` + usersOwn + `and table_type in ('VIEW', 'SEQUENCE'))
 		order by table_schema, table_name, ordinal_position;`
-	// countersQuery leaves out the types that have too few numbers.
+	// countersQuery leaves out the types that have too few numbers. A sequence has no column.
 	countersQuery = `select json_object('Database', table_schema, 'Table', table_name, 'Name', column_name)
 		from information_schema.columns where` + usersOwn + `and extra = 'auto_increment' and data_type in ('int', 'bigint')
+		order by table_schema, table_name;
+		select json_object('Database', table_schema, 'Table', table_name)
+		from information_schema.tables where` + usersOwn + `and table_type = 'SEQUENCE'
 		order by table_schema, table_name;`
 	// moveCounter begins where the schema has set the counter, or else after the highest number in use.
 	moveCounter = `set @move = (select concat('alter table ', x'%[1]x', ' auto_increment = ',
 			greatest(coalesce(max(%[2]s), 0) + 1, coalesce((select auto_increment from information_schema.tables
 				where table_schema = x'%[4]x' and table_name = x'%[5]x'), 1)) + %[3]d)
 		from %[1]s); prepare statement from @move; execute statement;`
+	// moveSequence leaves a sequence alone unless it counts upwards and has plenty of room.
+	moveSequence = `set @move = coalesce((select concat('do setval(', x'%[1]x', ', ',
+			next_not_cached_value + (%[2]d - 1) * increment, ')')
+		from %[1]s where increment > 0 and next_not_cached_value + %[2]d * increment < maximum_value / 2), 'do 0');
+		prepare statement from @move; execute statement;`
 )
 
 // A column is a row of columnsQuery or countersQuery.
@@ -69,7 +78,11 @@ func (s *store) Prepare(offset func() int) error {
 	}
 	var sql strings.Builder
 	for _, c := range counters {
-		fmt.Fprintf(&sql, moveCounter, c.table(), quoted(c.Name), offset(), c.Database, c.Table)
+		if c.Name == "" {
+			fmt.Fprintf(&sql, moveSequence, c.table(), offset())
+		} else {
+			fmt.Fprintf(&sql, moveCounter, c.table(), quoted(c.Name), offset(), c.Database, c.Table)
+		}
 	}
 	s.schema, err = s.query(sql.String() + columnsQuery)
 	return err

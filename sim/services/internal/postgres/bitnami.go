@@ -31,6 +31,10 @@ func Bitnami(s *stack.Service, tag string) *recipe.Recipe {
 	p.data = cmp.Or(p.bitnami("DATA_DIR"), p.Getenv("PGDATA"), "/bitnami/postgresql/data")
 	p.initdb = append([]string{"--encoding=UTF8"}, p.Flags("POSTGRESQL_INITDB_ARGS", "POSTGRES_INITDB_ARGS")...)
 	p.bitnamiUsers()
+	if p.password == "" && p.userPassword != "" {
+		// No program can log in as the superuser, but workload.Serial has to read the rows that policies hide.
+		p.password = "unknown-to-the-programs"
+	}
 	for _, name := range bitnamiSettings {
 		p.set(name, p.bitnami(strings.ToUpper(name)))
 	}
