@@ -150,8 +150,8 @@ func routesOption(name string, routes []string, rules func([]provider.Route) pro
 }
 
 // IdempotencyKey says where a service expects the key by which it recognises a repeated request. The name refers to a
-// header, a parameter, or a field such as "order.reference". The usual names then no longer count, and with "" none
-// does.
+// header, a parameter, or a field such as "order.reference". The standard headers, such as Idempotency-Key, then no
+// longer count, and with "" nothing does.
 //
 // For [SMTP] it is a header such as "Message-ID". Give that only if your provider or your readers drop such repeats.
 func IdempotencyKey(name string) Option {

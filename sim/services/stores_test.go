@@ -77,6 +77,30 @@ func TestTablesOfPostgres(t *testing.T) {
 	})
 }
 
+func TestSequenceOfPostgresMovesOnlyForwards(t *testing.T) {
+	needPostgres(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		db := services.Postgres(w, "db")
+		run(w, db, `create sequence restarted; alter sequence restarted restart with 12000;
+			create sequence "in use"; select setval('"in use"', 300); create sequence few maxvalue 9`)
+		prepareStores(w)
+		run(w, db, `create table t as select nextval('restarted') a, nextval('"in use"') b, nextval('few') c`)
+		wantTables(w, "t[] [[{a 17000} {b 5301} {c 1}]]")
+	})
+}
+
+// In Bitnami's image, the superuser has no password unless the service gives it one.
+func TestRowsThatAPolicyHidesFromTheProgramsUser(t *testing.T) {
+	needPostgres(t)
+	file := composeFile(t, `services: {db: {image: "bitnami/postgresql:15", environment: {POSTGRESQL_USERNAME: shop, `+
+		`POSTGRESQL_PASSWORD: secret, POSTGRESQL_DATABASE: shop}}}`)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		query(w, compose.Up(w, file), `create table t as select 1 as n;
+			alter table t enable row level security, force row level security`)
+		wantTables(w, "t[] [[{n 1}]]")
+	})
+}
+
 func TestLargeObjectsAndInheritedTablesOfPostgres(t *testing.T) {
 	needPostgres(t)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
@@ -202,11 +226,14 @@ func TestTablesOfMariaDB(t *testing.T) {
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 		db := services.MariaDB(w, "db")
 		run(w, db, "create table `it's` (id int auto_increment primary key, j json, t text, n int)",
-			"create view seen as select * from `it's`", "create table high (id int auto_increment primary key) auto_increment = 900000")
+			"create view seen as select * from `it's`",
+			"create table high (id int auto_increment primary key) auto_increment = 900000",
+			"create sequence numbers", "create sequence few maxvalue 9")
 		prepareStores(w)
 		run(w, db, "insert into `it's` (j, t) values ('{\"a\": 1}', 'x\ty')", "create table later as select 2.50 as n",
-			"insert into high values ()")
-		wantTables(w, "high[id] [[{id 905000}]]", "it's[id] [[{id 5001} {j.a 1} {t x\ty}]]", "later[] [[{n 2.50}]]")
+			"insert into high values ()", "create table drawn as select nextval(numbers) as a, nextval(few) as b")
+		wantTables(w, "drawn[] [[{a 5001} {b 1}]]",
+			"high[id] [[{id 905000}]]", "it's[id] [[{id 5001} {j.a 1} {t x\ty}]]", "later[] [[{n 2.50}]]")
 	})
 }
 
@@ -222,13 +249,14 @@ func TestTablesOfSQLite(t *testing.T) {
 					create table orders (id integer primary key, "it's" text);
 					create table items (of references orders, n real);
 					create virtual table search using fts5(text); create table search_alerts (n);
+					insert into search values ('found');
 					insert into orders values (null, 'é'); insert into items values (1, 2.5), (null, 1);
 					begin; insert into items select 1, zeroblob(200000);`+"\n")
 				return cmd.Run()
 			})
 			w.Run(time.Second)
 			wantTables(w, "items[] [[{of orders-1} {n 2.5}] [{n 1.0}]]", "orders[id] [[{id orders-1} {it's é}]]",
-				"search_alerts[] []")
+				"search_alerts[] []", "search_content[id] [[{id search_content-1} {c0 found}]]")
 		})
 	}
 }
@@ -261,7 +289,7 @@ func TestRequestsToAnOutsideService(t *testing.T) {
 			send(w, "PUT", "http://pay/v1/users/7", "", fmt.Sprint("plan ", i))
 			send(w, "GET", "http://pay/v1/users/7", "", "")
 		}
-		wantTables(w, "POST pay/v1/charges[] [[{amount 1}] [{idempotencyKey b}]]",
+		wantTables(w, "POST pay/v1/charges[] [[{amount 1}] [{idempotencyKey b}] [{idempotencyKey b}]]",
 			"POST pay/v1/refunds[] [[{amount 2}] [{amount 2}]]", "PUT pay/v1/users/*[] [[{(path) /v1/users/7} {body plan 1}]]")
 	})
 }

@@ -42,6 +42,8 @@ type Call struct {
 	assumed bool
 	// original is an earlier call with the same key and the same fields, or nil.
 	original *Call
+	// keyIsMessageID says that a later call with its key is a repeat, whatever its fields.
+	keyIsMessageID bool
 	// reusesKey says that an earlier call had its key, but other fields.
 	reusesKey bool
 	refused   bool
@@ -67,7 +69,7 @@ func (a *API) newCall(r *http.Request, body []byte) *Call {
 	}
 	c.fields = withBody(withValues(c.fields, r.URL.Query()), r.Header, body)
 	c.operation = c.findOperation()
-	c.key = a.keyOf(c)
+	c.key, c.keyIsMessageID = a.keyOf(c)
 	c.onlyReads, c.assumed = a.isRead(c)
 	if a.Login != nil && a.explicitSample(c) == nil {
 		c.login = a.Login(c)

@@ -67,12 +67,13 @@ func TestWhichCallsOnlyRead(t *testing.T) {
 func TestWhereKeysCount(t *testing.T) {
 	for text, want := range map[string]string{
 		"POST /\nIdempotency-Key: k":                    "k",
-		"POST /\nPayPal-Request-Id: k":                  "k",
-		"POST /\nX-Payout-Idempotency: k":               "k",
+		"POST /\nRepeatability-Request-ID: k":           "k",
+		"POST /\nwebhook-id: k":                         "k",
+		"POST /\nce-source: /shop/\nce-id: k":           "/shop/k",
+		"POST /\nX-Payout-Idempotency: k":               "",
 		"POST /\nX-Request-Id: k":                       "",
-		`POST / {"idempotency_key": "k"}`:               "k",
-		`POST / {"requestHeader": {"requestId": "k"}}`:  "k",
-		`POST / {"metadata": {"idempotency_key": "k"}}`: "",
+		`POST / {"requestId": "k"}`:                     "",
+		`POST / {"idempotency_key": "k"}`:               "",
 		"POST /" + form + "metadata[idempotency_key]=k": "",
 	} {
 		if got := callOf(Rules{}, text).key; got != want {
@@ -84,6 +85,19 @@ func TestWhereKeysCount(t *testing.T) {
 		if got := callOf(Rules{Keys: []string{name}}, both).key; got != want {
 			t.Errorf("with the option %q, the key is %q; want %q", name, got, want)
 		}
+	}
+}
+
+func TestWebhookWithAKnownIDIsARepeat(t *testing.T) {
+	a := &API{Records: true, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+	a.Delivered = func(string, bool) {}
+	for _, sent := range [][2]string{{"a", `{"attempt": 1}`}, {"a", `{"attempt": 2}`}, {"b", `{"attempt": 1}`}} {
+		r := httptest.NewRequest(http.MethodPost, "/events", strings.NewReader(sent[1]))
+		r.Header.Set("Webhook-Id", sent[0])
+		a.ServeHTTP(httptest.NewRecorder(), r)
+	}
+	if n := len(a.Requests()); n != 2 {
+		t.Errorf("%d webhooks have had an effect; want one for each id", n)
 	}
 }
 

@@ -28,7 +28,7 @@ func (a *API) note(c *Call) {
 			if earlier.key != c.key || !isSameTarget || earlier.operation != c.operation || !earlier.hasEffect() {
 				continue
 			}
-			c.reusesKey = !slices.Equal(earlier.fields, c.fields)
+			c.reusesKey = !c.keyIsMessageID && !slices.Equal(earlier.fields, c.fields)
 			if !c.reusesKey {
 				c.original, c.number = earlier, earlier.number
 				break

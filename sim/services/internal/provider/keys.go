@@ -1,42 +1,35 @@
 package provider
 
-import (
-	"cmp"
-	"maps"
-	"regexp"
-	"slices"
-)
+import "cmp"
 
-// The usual places of an idempotency key are the places that the IETF's draft on the header Idempotency-Key lists, and
-// the ones of Azure and AWS. The draft also has one use of X-Request-Id, which most services only log.
+// A name alone does not show that a service acts on it. So a key counts only in a place that the test has declared, or
+// in a header that a specification defines for it.
 var (
-	usualKeyHeader = regexp.MustCompile(`(?i)idempoten(?:cy|ce)(?:[-_]?(?:key|token|id))?$|` +
-		`^(?:PayPal-Request-Id|X-Unique-Transaction-ID|Repeatability-Request-ID)$`)
-	// usualKeyField matches only outermost fields, because a service does not act on the free data that it is given.
-	usualKeyField = regexp.MustCompile(`^(?i:idempoten(?:cy|ce)[-_]?(?:key|token|id))$|` +
-		`^(?:(?:requestHeader\.)?requestId|ClientToken|ClientRequestToken|MessageDeduplicationId)$`)
+	// keyHeaders come from the IETF's draft on the header Idempotency-Key, and from Repeatable Requests by OASIS.
+	keyHeaders = []string{"Idempotency-Key", "Repeatability-Request-ID"}
+	// messageHeaders come from Standard Webhooks and from CloudEvents. A receiver drops a message whose id it has seen,
+	// whatever its body.
+	messageHeaders = []string{"Webhook-Id", "Ce-Id"}
 )
 
-// keyOf returns the idempotency key of a call, or "".
-func (r *Rules) keyOf(c *Call) string {
+// keyOf returns the idempotency key of a call, or "". It also reports whether a repeat may have another body.
+func (r *Rules) keyOf(c *Call) (key string, isMessageID bool) {
 	header := c.request.Header
-	for _, name := range r.Keys {
-		if key := cmp.Or(header.Get(name), c.Field(name)); key != "" {
-			return key
-		}
-	}
 	if r.Keys != nil {
-		return ""
+		for _, name := range r.Keys {
+			key = cmp.Or(key, header.Get(name), c.Field(name))
+		}
+		return key, false
 	}
-	for _, name := range slices.Sorted(maps.Keys(header)) {
-		if usualKeyHeader.MatchString(name) && header.Get(name) != "" {
-			return header.Get(name)
+	for _, name := range keyHeaders {
+		if key := header.Get(name); key != "" {
+			return key, false
 		}
 	}
-	for _, field := range c.fields {
-		if usualKeyField.MatchString(field.Column) && field.Value != "" {
-			return field.Value
+	for _, name := range messageHeaders {
+		if id := header.Get(name); id != "" {
+			return header.Get("Ce-Source") + id, true // each source of CloudEvents has its own ids
 		}
 	}
-	return ""
+	return "", false
 }
