@@ -78,7 +78,7 @@ func (c *HTTP) movedTo(server, other string, transport http.RoundTripper) *HTTP 
 	to, toErr := url.Parse(baseOf(other))
 	if other != server && c.base == baseOf(server) && fromErr == nil && toErr == nil {
 		f.base = to.String()
-		f.client.Jar.SetCookies(to, f.client.Jar.Cookies(from))
+		f.client.Jar = requests.WithAlias(c.client.Jar, to.Host, from.Host) // as behind one load balancer
 	}
 	return f
 }

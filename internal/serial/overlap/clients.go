@@ -2,6 +2,7 @@ package overlap
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/requests"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
@@ -142,15 +144,28 @@ func responseOf(r *http.Response, body string) serial.Response {
 	if reason := strings.TrimSpace(body); reason != "" && !isPage {
 		out.Text += ": " + source.Shorten(reason, 200, 0)
 	}
-	switch {
+	// The status of gRPC is in the trailer, or in the header if there is no body.
+	switch code := cmp.Or(r.Trailer.Get("Grpc-Status"), r.Header.Get("Grpc-Status"), "0"); {
+	case code != "0":
+		out.Text = "the status " + code + " of gRPC"
 	case r.StatusCode < http.StatusBadRequest:
 		out.Outcome, out.Text, out.Body = serial.Accepted, "accepted", body
+		out.Redirect = redirectOf(r)
 	case r.StatusCode == http.StatusConflict:
 		out.Outcome = serial.Conflict
 	case r.StatusCode < http.StatusInternalServerError:
 		out.Outcome = serial.Refused
 	}
 	return out
+}
+
+// redirectOf returns where a form leads, which tells its success from its error.
+func redirectOf(r *http.Response) serial.Redirect {
+	page, err := r.Location()
+	if err != nil || r.StatusCode < http.StatusMultipleChoices {
+		return serial.Redirect{}
+	}
+	return serial.Redirect{To: requests.PageShape(page.RequestURI()), LacksPage: true}
 }
 
 func (c *clients) Commands() string {

@@ -33,7 +33,11 @@ func (j lenientJar) SetCookies(from *url.URL, cookies []*http.Cookie) {
 	j.CookieJar.SetCookies(from, cookies)
 }
 
-// An aliasedJar keeps the cookies of a request with a Host header for the server that it really goes to.
+// WithAlias returns a jar in which a second host has the cookies of some server, whatever their paths.
+func WithAlias(jar http.CookieJar, alias, server string) http.CookieJar {
+	return aliasedJar{jar, alias, server}
+}
+
 type aliasedJar struct {
 	http.CookieJar
 	alias, server string
@@ -105,7 +109,7 @@ type Journey struct {
 func Follow(client http.Client, request *http.Request) (*http.Response, Journey, error) {
 	var j Journey
 	if request.Host != "" && request.Host != request.URL.Host {
-		client.Jar = aliasedJar{client.Jar, request.Host, request.URL.Host}
+		client.Jar = WithAlias(client.Jar, request.Host, request.URL.Host)
 	}
 	check := client.CheckRedirect
 	client.CheckRedirect = func(next *http.Request, earlier []*http.Request) error {

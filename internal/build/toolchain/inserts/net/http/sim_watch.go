@@ -19,7 +19,11 @@ type simWatched struct{}
 // SimWatches reports whether a handler has to call SimServe instead of doing its work. That is so for the outermost
 // handler of a request, if the world has a watcher.
 func SimWatches(r *Request) bool {
-	return runtime_simRequestWatcher() != nil && r != nil && r.Context().Value(simWatched{}) == nil
+	if runtime_simRequestWatcher() == nil || r == nil {
+		return false
+	}
+	// The preface of HTTP/2 is no request, and package h2c gives its context to all requests of the connection.
+	return r.Method != "PRI" && r.Context().Value(simWatched{}) == nil
 }
 
 // SimServe leaves a request to the watcher, which may call the handler.

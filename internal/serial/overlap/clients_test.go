@@ -1,0 +1,54 @@
+package overlap
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/sim"
+)
+
+func TestWhatAResponsePromises(t *testing.T) {
+	status := func(code string) http.Header { return http.Header{"Grpc-Status": {code}} }
+	location := http.Header{"Location": {"/orders/17?done"}}
+	for name, c := range map[string]struct {
+		response http.Response
+		want     serial.Outcome
+		page     string
+	}{
+		"a success":                    {http.Response{StatusCode: 200}, serial.Accepted, ""},
+		"a new resource":               {http.Response{StatusCode: 201, Header: location}, serial.Accepted, ""},
+		"a form":                       {http.Response{StatusCode: 303, Header: location}, serial.Accepted, "/orders/*?done"},
+		"a refusal":                    {http.Response{StatusCode: 422}, serial.Refused, ""},
+		"a success of gRPC":            {http.Response{StatusCode: 200, Trailer: status("0")}, serial.Accepted, ""},
+		"an error of gRPC":             {http.Response{StatusCode: 200, Trailer: status("10")}, serial.Unknown, ""},
+		"such an error without a body": {http.Response{StatusCode: 200, Header: status("10")}, serial.Unknown, ""},
+	} {
+		if got := responseOf(&c.response, ""); got.Outcome != c.want || got.Redirect.To != c.page {
+			t.Errorf("%s has the outcome %v and the page %q; want %v and %q",
+				name, got.Outcome, got.Redirect.To, c.want, c.page)
+		}
+	}
+}
+
+// Package h2c gives the context of a connection's preface to each request on that connection.
+func TestRequestsAfterThePrefaceOfHTTP2AreWatched(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		var watched []string
+		kernel.WatchRequests(func(handler http.HandlerFunc, to http.ResponseWriter, r *http.Request) {
+			watched = append(watched, r.Method)
+			handler(to, r)
+		})
+		connection := http.HandlerFunc(func(to http.ResponseWriter, preface *http.Request) {
+			request := httptest.NewRequestWithContext(preface.Context(), http.MethodPost, "/orders", nil)
+			http.NotFoundHandler().ServeHTTP(to, request)
+		})
+		connection.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("PRI", "*", nil))
+		if !slices.Equal(watched, []string{http.MethodPost}) {
+			w.Errorf("the watcher has seen %q; want only the POST", watched)
+		}
+	})
+}
