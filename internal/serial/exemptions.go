@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -27,7 +29,50 @@ var harmlessResponses = []func(j *judge, o order, differences []compare.Differen
 // sawOtherCommit holds if both of two concurrent requests succeed without faults too. Each may then read its result
 // back after the commit of the other.
 func (j *judge) sawOtherCommit(o order, differences []compare.Difference) bool {
-	return j.concurrent() && differences[0].Link == nil && j.overruled(o, Accepted) == nil
+	if !j.concurrent() || differences[0].Link != nil {
+		return false
+	}
+	return j.overruled(o, Accepted) == nil && !slices.ContainsFunc(differences, j.isOthersResponse)
+}
+
+// isOthersResponse reports whether a response has a value that only the other client gets in the serial orders. That is
+// harmless if both requests update one row, unless it is that client's own input.
+func (j *judge) isOthersResponse(d compare.Difference) bool {
+	inputs := slices.Compact(j.inputs())
+	if d.Columns == nil || len(inputs) != 2 {
+		return false
+	}
+	other := inputs[0]
+	if caller, _ := d.Got.Raw.Value(callerColumn); j.caller(other) == caller {
+		other = inputs[1]
+	}
+	for _, column := range d.Columns {
+		value, _ := d.Got.Masked.Value(column)
+		if !slices.Equal(j.callersWith(column, value), []string{j.caller(other)}) {
+			continue
+		}
+		isInput := slices.Contains(strings.FieldsFunc(value, separatesValues), other.Value(len(j.Actions)))
+		if isInput || !j.profile.updateOneRow(inputs[0].Action, inputs[1].Action) {
+			return true
+		}
+	}
+	return false
+}
+
+func separatesValues(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+
+// callersWith returns those whose response has a masked value in some allowed order.
+func (j *judge) callersWith(column, value string) (callers []string) {
+	for _, o := range j.allowed {
+		_, wanted := j.responsesIn(o)
+		for _, d := range j.model.DiffRows(j.withResponses(nil, j.reference(o.script).Began, wanted), nil) {
+			if own, ok := d.Got.Masked.Value(column); ok && own == value {
+				caller, _ := d.Got.Raw.Value(callerColumn)
+				callers = append(callers, caller)
+			}
+		}
+	}
+	return distinct(callers)
 }
 
 // isReplayed holds if an idempotent request was accepted twice for its one effect. Both calls are one request to the

@@ -38,7 +38,11 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 		scripts = withScripts(scripts, idleScript(h.Scenario).variations(2))
 	}
 	known := s.learn(scripts, at)
+	confirmations := j.confirmations()
 	for _, o := range s.orders(h, e == thorough) {
+		if o.inputs() == nil {
+			o.lacks = append(o.lacks, confirmations...)
+		}
 		if len(o.lacks) > 0 || j.overruled(o, Refused) != nil {
 			j.forbidden = append(j.forbidden, o)
 			continue
@@ -150,7 +154,13 @@ func (j *judge) diff(got state.Changes, o order) []compare.Difference {
 // diffWithResponses also compares the responses to the accepted calls, apart from the final requests.
 func (j *judge) diffWithResponses(got state.Changes, o order) []compare.Difference {
 	r := j.reference(o.script)
-	var seen, wanted []Call
+	seen, wanted := j.responsesIn(o)
+	return j.compare(j.withResponses(got, j.history.Began, seen), j.withResponses(r.Changes[j.stage], r.Began, wanted))
+}
+
+// responsesIn returns the calls of an order whose responses are compared: as the world has seen them, and as the
+// reference has.
+func (j *judge) responsesIn(o order) (seen, wanted []Call) {
 	for i, c := range o.calls {
 		if c.Outcome == Accepted && c.Use != Final {
 			response := j.response(o, i)
@@ -161,7 +171,7 @@ func (j *judge) diffWithResponses(got state.Changes, o order) []compare.Differen
 			wanted = append(wanted, Call{Input: c.Input, Response: response})
 		}
 	}
-	return j.compare(j.withResponses(got, j.history.Began, seen), j.withResponses(r.Changes[j.stage], r.Began, wanted))
+	return seen, wanted
 }
 
 // explaining returns an order that agrees with a reading, or nil.

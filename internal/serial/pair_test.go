@@ -74,6 +74,23 @@ func TestVerdictsOnRequestsOfAnExistingTest(t *testing.T) {
 	}
 }
 
+func TestResponseThatNamesItsItemIsASuccess(t *testing.T) {
+	items := map[string]string{"value-1": "mug", "value-2": "pot"}
+	added := func(item string) Response { return successWith(`{"added": "` + item + `"}`) }
+	add := post("add", func(s *shop, value string) Response {
+		s.add("cart: item=" + items[value])
+		return added(items[value])
+	})
+	s, steps := pairOf(programOf(add), "add", "add")
+	steps[2].Sent, steps[2].OtherValue = "add again", true
+	s = New(WorkloadOf(plan.Scenario{Steps: steps}), epoch, s.lookUp)
+	h := record(t, s, steps, added("mug"), added("pot"))
+	h.Readings = []Reading{{Stage: AfterHours, Changes: withRows(untouched, "cart: item=pot").since(untouched)}}
+	if found := complete(s.Judge(h)).Findings; len(found) != 1 || found[0].Kind != results.LostEffect {
+		t.Errorf("it finds %v; want the loss of the mug", found)
+	}
+}
+
 func TestRequestsOfATestOverlapOnlyIfTheyWorkOneAtATime(t *testing.T) {
 	const stopsAt = 42
 	failing := programOf(buy)

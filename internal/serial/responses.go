@@ -31,8 +31,7 @@ func (s *Spec) learnSuccesses(p *profile) {
 			if t != p.best(action) && !t.works() || t.response.Outcome != Accepted {
 				continue
 			}
-			_, with := t.scripts()
-			for _, script := range with.variations(2) {
+			for _, script := range s.firstRequests(t) {
 				if r := s.reference(script).Responses[0]; r.Outcome == Accepted {
 					bodies = append(bodies, state.Row{}.With("", r.Body))
 					redirects = append(redirects, r.Redirect.To)
@@ -44,6 +43,18 @@ func (s *Spec) learnSuccesses(p *profile) {
 			p.successes[action].redirects = distinct(redirects)
 		}
 	}
+}
+
+// firstRequests returns the scripts that send only the write of a trial. An existing test may send it with two bodies.
+// What a response repeats of those is no mark of a success.
+func (s *Spec) firstRequests(t *trial) []Script {
+	_, with := t.scripts()
+	scripts := with.variations(2)
+	if s.Pair.Other != "" && len(s.Actions) == 1 {
+		other := Script{Steps: []Step{{Input: Input{Use: Second}}}, Settle: PairSettle}
+		scripts = append(scripts, other)
+	}
+	return scripts
 }
 
 func newSuccess(bodies []state.Row, effects []compare.Difference) *success {
@@ -126,4 +137,40 @@ func (sc *Scenario) Interpret(action int, r Response) Response {
 		r.Text = "a response unlike any success: " + source.Shorten(strings.TrimSpace(r.Body), 200, 0)
 	}
 	return r
+}
+
+// confirmations returns the calls whose response is unlike a success, but is the very one that a repeat gets without
+// faults. Such a response, as in {"status": "duplicate"}, says that the request has had its effect already.
+func (j *judge) confirmations() []Call {
+	calls := j.writeCalls()
+	if len(calls) != 2 || calls[0].Input != calls[1].Input {
+		return nil
+	}
+	first, second := j.isResponseToRepeat(calls[0]), j.isResponseToRepeat(calls[1])
+	switch {
+	case first && second: // one of them was no repeat, so any error may get this response
+		return nil
+	case first && j.concurrent():
+		return calls[:1]
+	case second:
+		return calls[1:]
+	}
+	return nil
+}
+
+func (j *judge) isResponseToRepeat(c Call) bool {
+	if !c.Unlike {
+		return false
+	}
+	sc := j.history.Scenario
+	twice := Script{Setup: sc.Setup, Steps: []Step{{Input: c.Input}, {Input: c.Input}}, Settle: sc.Settle}
+	model := j.learn([][]Script{twice.variations(2)}, AfterSteps)
+	r := j.reference(twice)
+	repeat := Call{Input: c.Input, Response: r.Responses[1]}
+	if repeat.Outcome != Accepted || repeat.Redirect.To != c.Redirect.To {
+		return false
+	}
+	c.Outcome = Accepted
+	got, want := j.withResponses(nil, j.history.Began, []Call{c}), j.withResponses(nil, r.Began, []Call{repeat})
+	return c.Redirect.To != "" || model.DiffRows(got, want) == nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
@@ -306,17 +305,14 @@ func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []i
 // overlap says how much data two writes have in common.
 func (l *lister) overlap(a, b int) results.Overlap {
 	p, overlap := l.profile, results.Apart
+	if p.updateOneRow(a, b) {
+		return results.SameRows
+	}
 	own, other := union(p.best(a).setup, []int{a}), union(p.best(b).setup, []int{b})
 	if a != b && len(union(own, other)) < len(own)+len(other) || a == b && len(own) > 1 {
 		overlap = results.SameTables // one may read what the other writes
 	}
 	for _, d := range p.effects(a) {
-		sameRow := func(other compare.Difference) bool {
-			return d.Want != nil && other.Want != nil && d.Want.Same(other.Want)
-		}
-		if slices.ContainsFunc(p.effects(b), sameRow) {
-			return results.SameRows
-		}
 		if p.changes(b, func(t *state.Delta) bool { return t.ID() == d.Table().ID() }) {
 			overlap = results.SameTables
 		}

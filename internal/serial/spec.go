@@ -78,15 +78,19 @@ func (s *Spec) reference(script Script) *Reference {
 	return &Reference{Responses: make([]Response, len(script.Steps)+len(script.Later))}
 }
 
-// withResponses returns some changes with a table for the responses to each action among some calls.
+// withResponses returns some changes with a table for the responses to each route among some calls. Each row names its
+// caller, so that no two clients can exchange their responses.
 func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) state.Changes {
 	all := slices.Clip(data)
 	for _, c := range calls {
-		row := state.Row{}.With(outcomeColumn, "refused")
+		row := state.Row{}.With(callerColumn, s.caller(c.Input))
 		if c.Outcome == Accepted {
-			row = state.Row{}.With(outcomeColumn, "accepted").With("", c.Body)
+			row = row.With(outcomeColumn, "accepted").With("", c.Body)
+		} else {
+			row = row.With(outcomeColumn, "refused")
 		}
 		table := state.Table{Name: results.ResponseTable + s.Actions[c.Action].Route, Origin: state.Response}
+		table.Key = []string{callerColumn}
 		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Origin == state.Response && d.Name == table.Name })
 		if i < 0 {
 			i = len(all)
@@ -97,7 +101,14 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 	return all
 }
 
-const outcomeColumn = "(outcome)"
+const callerColumn, outcomeColumn = "(request)", "(outcome)"
+
+func (s *Spec) caller(input Input) string {
+	if input.Use == Main {
+		return s.Actions[input.Action].Name
+	}
+	return s.Actions[input.Action].Name + " with another value"
+}
 
 // result returns the changes of a script at some stage, with all responses to its steps.
 func (s *Spec) result(script Script, at Stage) state.Changes {

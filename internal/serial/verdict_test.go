@@ -79,7 +79,7 @@ func (row verdictRow) judge(t *testing.T) Verdict {
 	return complete(s.Judge(h))
 }
 
-var verdictRows = slices.Concat(kindRows, raceRows, harmlessRows, lateRows)
+var verdictRows = slices.Concat(kindRows, raceRows, responseRows, harmlessRows, lateRows)
 
 func TestJudge(t *testing.T) {
 	for _, row := range verdictRows {
