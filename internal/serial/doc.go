@@ -11,7 +11,7 @@
 //   - orders.go lists the serial orders of a history, and judge.go compares one reading with them.
 //   - exemptions.go has each reason for which a reading may pass although no usual order explains it.
 //     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks.
-//   - verdict.go combines the readings of a history, and burst.go judges a burst.
+//   - verdict.go combines the readings of a history. burst.go judges a burst, and deadlock.go an error in a race.
 //   - classify.go names the kind of a difference, finding.go puts it into words, and anomalies.go into data.
 //
 // A verdict uses only the references that it asks for, so it does not depend on which worlds have run before.

@@ -3,6 +3,7 @@ package serial
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -70,6 +71,13 @@ var harmlessRows = []verdictRow{{
 	name:  "a program must not abandon an accepted request otherwise",
 	steps: alone("buy"), responses: got(success200), end: data{stock(10), cancelledOrder},
 	want: []found{{results.PartialEffect, plan.SawAccepted, "-mail orders.status stock.count"}},
+}, {
+	name: "a row that is stuck in its first state is no sign of giving up",
+	program: programOf(writing("buy", "orders: item=$ status=placed").also(func(s *shop, value string) {
+		s.after(time.Second, func() { s.replace("orders: item="+value, "orders: item="+value+" status=paid") })
+	})),
+	steps: alone("buy"), responses: got(success200), end: data{stock(10), "orders: item=value-1 status=placed"},
+	want: []found{{results.PartialEffect, plan.SawAccepted, "orders.status"}},
 }, {
 	name:    "a saga that forgets to put the goods back still fails",
 	program: programOf(buy).ignoring("orders.status=cancelled"),

@@ -371,12 +371,33 @@ func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) stri
 			}
 			entry, lenient := d.Table().Name+"."+column+"="+value, *j
 			lenient.model = j.model.WithIgnore(append(slices.Clip(j.model.Ignore), entry))
-			if lenient.explaining(got, lenient.diff) != nil {
+			if lenient.explaining(got, lenient.diff) != nil && !j.matchesOrdinaryRow(entry) {
 				return entry
 			}
 		}
 	}
 	return ""
+}
+
+// matchesOrdinaryRow reports whether a request of the scenario gives a row the value of an entry without any fault, if
+// only until a worker gets to it. Such a row has not been given up, but is stuck.
+func (j *judge) matchesOrdinaryRow(entry string) bool {
+	for _, input := range j.inputs() {
+		if j.Actions[input.Action].Reads {
+			continue
+		}
+		_, with := j.profile.best(input.Action).scripts()
+		immediate := with
+		immediate.Ending = Immediate
+		for _, script := range append(immediate.variations(thoroughVariations), with) {
+			for _, changes := range j.reference(script).Changes {
+				if (compare.Ignore{entry}).Abandoned(changes) > 0 {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.

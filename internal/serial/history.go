@@ -20,6 +20,8 @@ type History struct {
 	Earliest state.Changes
 	// Interruptions counts the faults which do more than let one request overtake another.
 	Interruptions int
+	// Deadlocked is a server that has broken a deadlock, or "". It is only set if [Workload.MayBeDueToDeadlock] holds.
+	Deadlocked string
 	// Results has the results of the GET requests at the very end, if a verdict has asked for them.
 	Results state.Changes
 	// Retry is nil unless a client has sent its failed request again in the very end.

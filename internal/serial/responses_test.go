@@ -92,4 +92,25 @@ var responseRows = []verdictRow{{
 	name:    "nor does it if both requests get it",
 	program: programOf(receive), steps: two("receive", plan.Retry, "receive"), end: untouched,
 	responses: got(toldDuplicate, toldDuplicate), warns: "unlike",
+}, {
+	name:  "a deadlock must not reach a client",
+	steps: twoValuesAtOnce("buy"), responses: got(success200, error500), end: boughtOnce, more: deadlocked,
+	want: []found{{results.NoSerialOrder, plan.SawError, "response to buy.(outcome)"}},
+}, {
+	name:  "another error in a race promises nothing",
+	steps: twoValuesAtOnce("buy"), responses: got(success200, error500), end: boughtOnce,
+}, {
+	name:    "a deadlock is not to blame for an error that a serial order has too",
+	program: programOf(onlyOnce), steps: twoValuesAtOnce("open"), responses: got(success200, error500),
+	end: withRows(untouched, "shops: state=open"), more: deadlocked, warns: "recovers",
 }}
+
+func deadlocked(h *History, _ data) { h.Deadlocked = "db" }
+
+var onlyOnce = post("open", func(s *shop, _ string) Response {
+	if s.has("shops: ") {
+		return error500
+	}
+	s.add("shops: state=open")
+	return success200
+})

@@ -32,12 +32,14 @@ func (v Verdict) DataIsRight() bool { return v.Findings == nil || v.Findings[0].
 func (s *Spec) Judge(h History) (Verdict, []Script) {
 	return ask(s, func(p *profile) Verdict {
 		if s.IsPair() {
-			return s.judgePair(h)
+			v := s.judgePair(h)
+			v.Findings = append(v.Findings, s.deadlocks(h)...)
+			return v
 		}
 		v := s.judgeReadings(h)
 		s.judgeRetry(h, &v)
 		s.adviseIgnore(h, &v)
-		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings)
+		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h))
 		s.addFacts(h, &v)
 		return v
 	})

@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -98,6 +99,45 @@ func TestRowsThatAPolicyHidesFromTheProgramsUser(t *testing.T) {
 		query(w, compose.Up(w, file), `create table t as select 1 as n;
 			alter table t enable row level security, force row level security`)
 		wantTables(w, "t[] [[{n 1}]]")
+	})
+}
+
+func TestDatabasesTellOfADeadlock(t *testing.T) {
+	test := func(t *testing.T, start func(*sim.World, string, ...services.Option) *services.Server) {
+		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+			db := start(w, "db")
+			run(w, db, "create table t (id int primary key, n int)", "insert into t values (1, 0), (2, 0)")
+			stores := scenario.NewStores(control.OfWorld(w).Serial(), nil)
+			if name, err := stores.Deadlocked(); name != "" || err != nil {
+				w.Errorf("at first, %q has had a deadlock (%v)", name, err)
+			}
+			var both sync.WaitGroup
+			for first := 1; first <= 2; first++ {
+				both.Go(func() {
+					const update = "update t set n = n + 1 where id = %d"
+					c := &client{server: db}
+					defer c.close()
+					c.do("begin")
+					c.do(update, first)
+					time.Sleep(time.Second)
+					c.do(update, 3-first) // this fails for one of them
+				})
+			}
+			both.Wait()
+			w.Run(time.Minute)
+			if name, err := stores.Deadlocked(); name != "db" {
+				w.Errorf("%q has had a deadlock (%v); want db", name, err)
+			}
+		})
+	}
+	t.Run("PostgreSQL", func(t *testing.T) {
+		needPostgres(t)
+		test(t, services.Postgres)
+	})
+	t.Run("MariaDB", func(t *testing.T) {
+		needMariaDB(t)
+		long(t)
+		test(t, services.MariaDB)
 	})
 }
 

@@ -95,6 +95,9 @@ func (c *check) madeOnDemand() []string {
 
 func (c *check) verdict() serial.Verdict {
 	c.history.Interruptions = c.inside.Interruptions()
+	if c.MayBeDueToDeadlock(c.history) {
+		c.history.Deadlocked, _ = c.stores.Deadlocked() // the last reading has just shown that they can be read
+	}
 	return ask(c.run, func(s *serial.Spec) (serial.Verdict, []serial.Script) { return s.Judge(c.history) })
 }
 

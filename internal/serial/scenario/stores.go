@@ -110,3 +110,19 @@ func (s *Stores) Read() (all state.State, _ error) {
 	})
 	return all, err
 }
+
+// Deadlocked returns a server that has broken a deadlock, or "".
+func (s *Stores) Deadlocked() (name string, _ error) {
+	err := s.eachServer(func(server string, store control.Store) error {
+		breaker, ok := store.(control.DeadlockBreaker)
+		if !ok {
+			return nil
+		}
+		has, err := breaker.HasBrokenDeadlock()
+		if has {
+			name = server
+		}
+		return err
+	})
+	return name, err
+}

@@ -29,6 +29,12 @@ type Tracker interface {
 	Track()
 }
 
+// A DeadlockBreaker is a store that ends a deadlock by failing one of its transactions.
+type DeadlockBreaker interface {
+	// HasBrokenDeadlock reports whether it has done so since it started.
+	HasBrokenDeadlock() (bool, error)
+}
+
 // A Disconnecter is a store that keeps its connections from one reading to the next, until it is told to close them.
 type Disconnecter interface{ Disconnect() }
 

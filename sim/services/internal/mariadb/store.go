@@ -88,6 +88,12 @@ func (s *store) Prepare(offset func() int) error {
 	return err
 }
 
+// HasBrokenDeadlock implements [control.DeadlockBreaker].
+func (s *store) HasBrokenDeadlock() (bool, error) {
+	rows, err := s.query("show global status where variable_name = 'Innodb_deadlocks' and value > 0;")
+	return len(rows) > 0, err
+}
+
 // Read asks for the rows and the schema together, since it takes long to start the client. If the
 // schema has changed, it asks again.
 func (s *store) Read() (state.State, error) {

@@ -88,6 +88,21 @@ func TestWhereKeysCount(t *testing.T) {
 	}
 }
 
+func TestOrderOfPatchesCountsForOneField(t *testing.T) {
+	a := &API{Records: true, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+	a.Delivered = func(string, bool) {}
+	for _, sent := range [][2]string{
+		{"/ann", `{"plan": "free"}`}, {"/ann", `{"city": "Bern"}`},
+		{"/bob", `{"city": "Thun"}`}, {"/ann", `{"plan": "pro"}`},
+	} {
+		a.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPatch, sent[0], strings.NewReader(sent[1])))
+	}
+	overwritten := overwrittenAmong(a.journal)
+	if len(overwritten) != 1 || !overwritten[a.journal[0]] {
+		t.Errorf("%d requests are overwritten; want only the first", len(overwritten))
+	}
+}
+
 func TestWebhookWithAKnownIDIsARepeat(t *testing.T) {
 	a := &API{Records: true, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
 	a.Delivered = func(string, bool) {}

@@ -59,13 +59,40 @@ func (a *API) Read() (s state.State, _ error) {
 	for _, c := range calls {
 		last[c.replaces()] = c
 	}
+	overwritten := overwrittenAmong(calls)
 	for _, c := range calls {
-		if url := c.replaces(); url == "" || last[url] == c {
-			t := s.Table(state.Table{Name: c.table, Sent: true})
-			t.Rows = append(t.Rows, slices.Concat(c.fields, c.ids))
+		if url := c.replaces(); url != "" && last[url] != c {
+			continue
 		}
+		row := slices.Concat(c.fields, c.ids)
+		if overwritten[c] {
+			row = row.With("(overwritten)", "true")
+		}
+		t := s.Table(state.Table{Name: c.table, Sent: true})
+		t.Rows = append(t.Rows, row)
 	}
 	return s, nil
+}
+
+// overwrittenAmong returns the PATCH requests that have set a field of a URL to another value than it has in the end.
+func overwrittenAmong(calls []*Call) map[*Call]bool {
+	type field struct{ url, name string }
+	final, overwritten := make(map[field]string), make(map[*Call]bool)
+	for _, c := range slices.Backward(calls) {
+		if c.request.Method != http.MethodPatch {
+			continue
+		}
+		for _, name := range state.Columns(c.fields) {
+			own := field{c.request.URL.Path, name}
+			value, _ := c.fields.Value(name)
+			if later, isSet := final[own]; !isSet {
+				final[own] = value
+			} else if later != value {
+				overwritten[c] = true
+			}
+		}
+	}
+	return overwritten
 }
 
 // replaces returns the URL of a PUT or a DELETE, and "" for any other call.
