@@ -124,12 +124,15 @@ func (s *Spec) lacksWrite(h History) bool {
 	return false
 }
 
-// judgePair returns the verdict on the only reading of a pair. A request that has failed promises nothing.
+// judgePair returns the verdict on the only reading of a pair. A request that has failed promises nothing, but one that
+// has lost the race and was refused does.
 func (s *Spec) judgePair(h History) Verdict {
-	if slices.ContainsFunc(h.Calls, func(c Call) bool { return c.Outcome != Accepted }) {
+	hasFailed := func(c Call) bool { return c.Outcome == Unknown || c.Outcome == Unsent }
+	switch {
+	case slices.ContainsFunc(h.Calls, hasFailed):
 		return Verdict{}
-	}
-	if len(h.Calls) == 1 && !s.lacksWrite(h) { // it has got a failing write, and must only not claim that write
+	case len(h.Calls) > 1:
+	case h.Calls[0].Outcome != Accepted, !s.lacksWrite(h): // it has got a failing write, and must only not claim that
 		return Verdict{}
 	}
 	// RFC 9110 lets a client repeat these methods, and says that the response may then differ.

@@ -44,6 +44,12 @@ func TestVerdictsOnRequestsOfAnExistingTest(t *testing.T) {
 	}, {
 		"a request that has failed promises nothing", programOf(buy), twice, got(success200, error500), lostUpdate, nil,
 	}, {
+		"a request that was refused must not have an effect", programOf(buy), twice, got(success200, refusal422),
+		boughtTwice, []string{results.RefusedButApplied},
+	}, {
+		"a request may lose a race, and be refused", programOf(buy), twice, got(success200, refusal422),
+		boughtOnce, nil,
+	}, {
 		"a response may have seen the other commit", programOf(buyShowingStock), twice,
 		got(successWith(page(6)), successWith(page(6))), boughtTwice, nil,
 	}, {

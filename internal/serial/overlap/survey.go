@@ -21,6 +21,7 @@ import (
 
 // A survey notes the requests of a test. Its result grows as they end, since the test may end the world at any time.
 type survey struct {
+	world   *sim.World
 	inside  control.Serial
 	measure []string // IDs
 	result  *serial.Reference
@@ -34,7 +35,7 @@ type openRequest struct {
 }
 
 func newSurvey(w *sim.World, s control.Suite, script *serial.Script) *survey {
-	v := &survey{inside: control.OfWorld(w).Serial(), measure: script.Measure, result: new(serial.Reference)}
+	v := &survey{world: w, inside: control.OfWorld(w).Serial(), measure: script.Measure, result: new(serial.Reference)}
 	v.inside.Deliver(v.result)
 	s.WatchCalls(v.noteCall)
 	return v
@@ -59,8 +60,9 @@ func (s *survey) follow(h *handled, readings chan<- func()) (end func(status int
 	return func(status int) {
 		s.open = slices.DeleteFunc(s.open, func(other *openRequest) bool { return other == r })
 		if isMeasured {
-			after := read()
-			kernel.Outside(func() { h.Effect = suite.EffectOf(state.Diff(before, after)) })
+			after, now := read(), s.world.Now()
+			start := now.Add(-s.world.Elapsed())
+			kernel.Outside(func() { h.Effect = suite.EffectOf(state.Diff(before, after), start, now) })
 		}
 		kernel.Aside(func() { s.add(r, status) })
 	}

@@ -75,7 +75,7 @@ func (r *run) followPair(script *serial.Script) *serial.Reference {
 	return &f.reference
 }
 
-// judgePair fails the world if a request never ends, or if all succeed and no serial order gives their result.
+// judgePair fails the world if a request never ends, or if no serial order gives the result.
 func (c *check) judgePair() {
 	c.healed = time.Now()
 	calls := c.history.Calls

@@ -2,8 +2,9 @@
 //
 // Each test runs once to list its requests. If some of these requests run code that is new, it runs again, and the
 // stores are read around them. Each request that changes stored data then overlaps with itself, and with the other
-// requests of its test that touch the same rows. A pair of code paths gets one such pair of requests, and a few spare
-// ones in case that does not work serially. So more tests of the same routes add no worlds.
+// requests of its test that touch the same rows, or that its route refuses after it. A pair of code paths gets one such
+// pair of requests, and a few spare ones in case that does not work serially. So more tests of the same routes add no
+// worlds.
 //
 // Like package serial, it runs no world, and returns the scripts that it lacks.
 package suite
@@ -26,8 +27,8 @@ import (
 // maxTries is how many pairs of requests a pair of code paths gets, with the spare ones.
 const maxTries = 3
 
-// firstError is the lowest HTTP status that means a failure.
-const firstError = 400
+// These are the lowest statuses of HTTP that mean a failure, and one of the server.
+const firstError, firstServerError = 400, 500
 
 // A Suite has the tests of one package.
 type Suite struct {
@@ -78,7 +79,8 @@ func (s *Suite) Survey() (missing []serial.Script) {
 			return []serial.Script{serial.ListingOf(test)}
 		}
 		candidates := s.candidates(listing.Requests)
-		if s.hasNews(candidates) {
+		refusals := refusalsIn(listing.Requests, candidates)
+		if s.hasNews(candidates) || slices.ContainsFunc(refusals, s.mayTry) {
 			script := serial.Script{Pair: serial.Pair{Test: test}, Ending: serial.Measuring}
 			for _, r := range candidates {
 				script.Measure = append(script.Measure, r.ID)
@@ -87,7 +89,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 			if measurement == nil {
 				return []serial.Script{script}
 			}
-			s.addPairs(test, s.addEffects(candidates, measurement))
+			s.addPairs(test, s.addEffects(candidates, measurement), refusals)
 		}
 		for _, r := range candidates {
 			s.routes.add(r)
@@ -127,6 +129,36 @@ func (s *Suite) candidates(all []serial.Request) (list []*serial.Request) {
 	return list
 }
 
+// refusalsIn returns each refused request of a test, after the latest candidate of its route. That one may have reached
+// a limit, such as the last seat, and then the two are the best pair of all.
+func refusalsIn(all []serial.Request, candidates []*serial.Request) (list []pair) {
+	latest := make(map[string]*serial.Request)
+	for i := range all {
+		r := &all[i]
+		route := r.Handler + " " + Shape(r.Method, r.Target)
+		switch {
+		case protocol.IsSafeMethod(r.Method), r.Code == "": // it has not looked at any data
+		case slices.Contains(candidates, r):
+			latest[route] = r
+		case isRefused(r) && latest[route] != nil:
+			list = append(list, pair{first: latest[route], other: r})
+		}
+	}
+	return list
+}
+
+func isRefused(r *serial.Request) bool { return r.Status >= firstError && r.Status < firstServerError }
+
+func (s *Suite) mayTry(p pair) bool { return s.tries[codesOf(p.first, p.other)] < maxTries }
+
+// routeOf returns the route of one of a pair's requests. A refused one has run less code than its route has.
+func (s *Suite) routeOf(p pair, r *serial.Request) string {
+	if isRefused(r) {
+		r = p.first
+	}
+	return s.routes[codeOf(r)]
+}
+
 // hasNews reports whether some requests have a pair of code paths that too few tests have had.
 func (s *Suite) hasNews(requests []*serial.Request) bool {
 	for i, a := range requests {
@@ -162,7 +194,7 @@ func (s *Suite) addEffects(requests []*serial.Request, measurement *serial.Refer
 }
 
 // addPairs pairs up the writes of one test. Neighbours come first, since they are likeliest to work from one state.
-func (s *Suite) addPairs(test string, writes []*serial.Request) {
+func (s *Suite) addPairs(test string, writes []*serial.Request, refusals []pair) {
 	add := func(first, other *serial.Request) {
 		if codes := codesOf(first, other); s.tries[codes] < maxTries {
 			s.pairs = append(s.pairs, pair{test, first, other, s.tries[codes] > 0})
@@ -172,6 +204,11 @@ func (s *Suite) addPairs(test string, writes []*serial.Request) {
 	began := len(s.pairs)
 	for _, r := range writes {
 		add(r, r)
+	}
+	for _, p := range refusals {
+		if i := slices.IndexFunc(writes, func(r *serial.Request) bool { return r.ID == p.first.ID }); i >= 0 {
+			add(writes[i], p.other)
+		}
 	}
 	for distance := 1; distance < len(writes); distance++ {
 		for i, later := range writes[distance:] {
@@ -201,7 +238,7 @@ func (s *Suite) Scenarios() (list []results.Scenario) {
 			}}
 			list = append(list, results.Scenario{
 				Scenario: named, Purpose: purpose, Settle: serial.PairSettle, Pair: i + 1, IsSpare: p.isSpare,
-				Subjects: distinct([]string{s.routes[codeOf(a)], s.routes[codeOf(b)]}),
+				Subjects: distinct([]string{s.routeOf(p, a), s.routeOf(p, b)}),
 				Opening:  fmt.Sprint(len(list)), Code: fmt.Sprint(codesOf(a, b)),
 			})
 		}
@@ -230,7 +267,7 @@ func (s *Suite) breadthFirst() []pair {
 		if p.isSpare {
 			continue
 		}
-		a, b := s.routes[codeOf(p.first)], s.routes[codeOf(p.other)]
+		a, b := s.routeOf(p, p.first), s.routeOf(p, p.other)
 		routes, rank := [2]string{min(a, b), max(a, b)}, twoRoutes
 		if hasPair[routes] {
 			rank = furtherPaths
@@ -246,7 +283,7 @@ func (s *Suite) breadthFirst() []pair {
 }
 
 func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
-	route := s.routes[codeOf(r)]
+	route := s.routeOf(p, r)
 	isOtherValue := r != p.first && route == s.routes[codeOf(p.first)]
 	return plan.Step{Request: route, Sent: r.ID, Start: start, OtherValue: isOtherValue}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -114,6 +115,21 @@ func TestTwoValuesForOneRowAreAPairOfTheirOwn(t *testing.T) {
 	}
 }
 
+func TestRefusedRequestOverlapsWithTheOneBeforeIt(t *testing.T) {
+	refused := read("sold out", "POST /orders?sku=pot")
+	refused.Status = 409
+	plenty := []serial.Request{write("order", "POST /orders?sku=mug", "mug")}
+	last := []serial.Request{write("order", "POST /orders?sku=pot", "pot"), refused}
+	s, _ := surveyed(append(slices.Repeat([][]serial.Request{plenty}, 2*maxTries), last)...)
+	want := []string{
+		"Test0 up to #1, POST /orders, and POST /orders at the same time",
+		"Test6 up to #1, POST /orders, and POST /orders with another value at the same time",
+	}
+	if diff := cmp.Diff(want, pairsOf(s)); diff != "" {
+		t.Errorf("the pairs differ (-want +got):\n%s", diff)
+	}
+}
+
 func TestRoutes(t *testing.T) {
 	s, _ := surveyed(
 		[]serial.Request{write("follow", "POST /v3/users/ann/follow?notify=1"), write("login", "POST /oauth2/token")},
@@ -155,11 +171,26 @@ func TestEffects(t *testing.T) {
 			}
 			return state.State{t}
 		}
-		return EffectOf(state.Diff(stateWith(before), stateWith(after)))
+		start := time.Date(2026, 6, 15, 11, 59, 0, 0, time.UTC)
+		return EffectOf(state.Diff(stateWith(before), stateWith(after)), start, start.Add(63*time.Second))
 	}
 	const earlier, later = `{"id": 1, "seen": "2026-06-15T12:00:00Z"}`, `{"id": 1, "seen": "2026-06-15T12:00:03Z"}`
 	if e := effect("sessions", earlier, later); e != nil {
 		t.Errorf("a renewed time has the effect %+v; want none", e)
+	}
+	at := func(moment string) string { return `{"id": 1, "until": "` + moment + `:00:03Z"}` }
+	for _, c := range []struct {
+		what, before, after string
+		isEffect            bool
+	}{
+		{"an old time that is set to the present", at("2020-01-01T00"), at("2026-06-15T12"), false},
+		{"a lease that keeps its length", `{"id": 1, "until": "2026-06-15T12:59:30Z"}`, at("2026-06-15T13"), false},
+		{"a further year", at("2026-07-01T00"), at("2027-07-01T00"), true},
+		{"an earlier end", at("2027-07-01T00"), at("2026-07-01T00"), true},
+	} {
+		if e := effect("members", c.before, c.after); (e != nil) != c.isEffect {
+			t.Errorf("%s has the effect %+v", c.what, e)
+		}
 	}
 	deletion := effect("projects", `{"id": 31}`, "")
 	if !touchSameRows(deletion, effect("tasks", "", `{"id": 5, "project": 31}`)) {
