@@ -73,7 +73,8 @@ var responseRows = []verdictRow{{
 	want:      []found{{results.LostEffect, plan.SawAccepted, "-events"}}, warns: "unlike",
 }, {
 	name:    "such a retry passes if the effect is there",
-	program: programOf(receive), steps: two("receive", plan.Retry, "receive"), end: withRows(untouched, "events: id=value-1"),
+	program: programOf(receive), steps: two("receive", plan.Retry, "receive"),
+	end:       withRows(untouched, "events: id=value-1"),
 	responses: got(error500, toldDuplicate), warns: "unlike",
 }, {
 	name:    "a request that is told so in a race with itself promises the effect too",

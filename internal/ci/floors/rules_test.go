@@ -129,7 +129,7 @@ var rules = []rule{
 	{"internal/failure/migrate", "base/outside base/source faults plan samebug results", "it gives stored failures today's form"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
-	{"internal/serial/suite", "base/protocol base/source plan serial serial/state results",
+	{"internal/serial/suite", "base/protocol base/source plan serial serial/compare serial/state results",
 		"it chooses requests, and judges none"},
 	{"internal/serial", "base/source plan serial/compare serial/state trace results",
 		"it judges what worlds have recorded"},
@@ -219,7 +219,7 @@ var rules = []rule{
 		"serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
 	{"internal/serial/overlap", "api base/outside base/secrets base/shell base/source faults hooks/site kernel " +
-		"serial serial/compare serial/state serial/suite sim control serial/scenario",
+		"requests serial serial/compare serial/state serial/suite sim control serial/scenario",
 		"it gives package scenario the requests of an existing test"},
 	{"internal/setup/probe", "api explore base/outside base/wholefile kernel/turn requests serial/state sim control " +
 		"serial/scenario", "it gives package explore its worlds"},

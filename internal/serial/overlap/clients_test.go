@@ -13,7 +13,7 @@ import (
 
 func TestWhatAResponsePromises(t *testing.T) {
 	status := func(code string) http.Header { return http.Header{"Grpc-Status": {code}} }
-	location := http.Header{"Location": {"/orders/17?done"}}
+	location := http.Header{"Location": {"/cart/17"}}
 	for name, c := range map[string]struct {
 		response http.Response
 		want     serial.Outcome
@@ -21,7 +21,7 @@ func TestWhatAResponsePromises(t *testing.T) {
 	}{
 		"a success":                    {http.Response{StatusCode: 200}, serial.Accepted, ""},
 		"a new resource":               {http.Response{StatusCode: 201, Header: location}, serial.Accepted, ""},
-		"a form":                       {http.Response{StatusCode: 303, Header: location}, serial.Accepted, "/orders/*?done"},
+		"a form":                       {http.Response{StatusCode: 303, Header: location}, serial.Accepted, "/cart/*"},
 		"a refusal":                    {http.Response{StatusCode: 422}, serial.Refused, ""},
 		"a success of gRPC":            {http.Response{StatusCode: 200, Trailer: status("0")}, serial.Accepted, ""},
 		"an error of gRPC":             {http.Response{StatusCode: 200, Trailer: status("10")}, serial.Unknown, ""},
