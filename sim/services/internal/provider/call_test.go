@@ -68,9 +68,10 @@ func TestWhereKeysCount(t *testing.T) {
 	for text, want := range map[string]string{
 		"POST /\nIdempotency-Key: k":                    "k",
 		"POST /\nRepeatability-Request-ID: k":           "k",
+		"POST /\nPayPal-Request-Id: k":                  "k",
 		"POST /\nwebhook-id: k":                         "k",
 		"POST /\nce-source: /shop/\nce-id: k":           "/shop/k",
-		"POST /\nX-Payout-Idempotency: k":               "",
+		"POST /\nX-Own-Idempotency: k":                  "",
 		"POST /\nX-Request-Id: k":                       "",
 		`POST / {"requestId": "k"}`:                     "",
 		`POST / {"idempotency_key": "k"}`:               "",

@@ -5,8 +5,14 @@ import "cmp"
 // A name alone does not show that a service acts on it. So a key counts only in a place that the test has declared, or
 // in a header that a specification defines for it.
 var (
-	// keyHeaders come from the IETF's draft on the header Idempotency-Key, and from Repeatable Requests by OASIS.
-	keyHeaders = []string{"Idempotency-Key", "Repeatability-Request-ID"}
+	keyHeaders = []string{
+		"Idempotency-Key",          // the IETF's draft
+		"Repeatability-Request-ID", // Repeatable Requests, by OASIS
+		"X-Idempotency-Key",        // Open Banking
+		"PayPal-Request-Id",        // PayPal's API
+		"X-Payout-Idempotency",     // RazorpayX's API
+		"X-Unique-Transaction-ID",  // the implementations that the draft lists
+	}
 	// messageHeaders come from Standard Webhooks and from CloudEvents. A receiver drops a message whose id it has seen,
 	// whatever its body.
 	messageHeaders = []string{"Webhook-Id", "Ce-Id"}
