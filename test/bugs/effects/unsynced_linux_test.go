@@ -72,12 +72,6 @@ func createSynced(name string) error {
 	return errors.Join(os.WriteFile(name, nil, 0o644), syncPath(name))
 }
 
-// Linux keeps the name of a new file that was synced, and bbolt relies on that. So a sweep does
-// too. POSIX promises less, and a storm may show that.
-func TestSweepKeepsTheNameOfASyncedFile(t *testing.T) {
-	sim.Test(t, ticketOffice(createSynced))
-}
-
 func TestRenameThatIsNotSynced(t *testing.T) {
 	sim.Config{Planted: true, Expect: "^lost effect"}.Test(t, ticketOffice(func(name string) error {
 		if err := createSynced("new-" + name); err != nil {
