@@ -52,7 +52,7 @@ func (j *judge) isOthersResponse(d compare.Difference) bool {
 			continue
 		}
 		isInput := slices.Contains(strings.FieldsFunc(value, separatesValues), other.Value(len(j.Actions)))
-		if isInput || !j.profile.updateOneRow(inputs[0].Action, inputs[1].Action) {
+		if isInput || !j.profile.updateSameRow(inputs[0].Action, inputs[1].Action) {
 			return true
 		}
 	}

@@ -214,8 +214,8 @@ func (p *profile) changes(action int, is func(*state.Delta) bool) bool {
 	return slices.ContainsFunc(p.effects(action), func(d compare.Difference) bool { return is(d.Table()) })
 }
 
-// updateOneRow reports whether two writes replace or delete the same row.
-func (p *profile) updateOneRow(a, b int) bool {
+// updateSameRow reports whether two writes replace or delete the same row.
+func (p *profile) updateSameRow(a, b int) bool {
 	for _, d := range p.effects(a) {
 		isSame := func(other compare.Difference) bool { return other.Want != nil && d.Want.Same(other.Want) }
 		if d.Want != nil && slices.ContainsFunc(p.effects(b), isSame) {

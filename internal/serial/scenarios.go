@@ -305,7 +305,7 @@ func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []i
 // overlap says how much data two writes have in common.
 func (l *lister) overlap(a, b int) results.Overlap {
 	p, overlap := l.profile, results.Apart
-	if p.updateOneRow(a, b) {
+	if p.updateSameRow(a, b) {
 		return results.SameRows
 	}
 	own, other := union(p.best(a).setup, []int{a}), union(p.best(b).setup, []int{b})

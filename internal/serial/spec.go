@@ -103,6 +103,7 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 
 const callerColumn, outcomeColumn = "(request)", "(outcome)"
 
+// caller returns the value of callerColumn for the client that has sent an input.
 func (s *Spec) caller(input Input) string {
 	if input.Use == Main {
 		return s.Actions[input.Action].Name

@@ -19,9 +19,10 @@ type withoutKnown struct {
 	Program
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
-	// twins has those of the files that need no fault.
+	// twins has what each file that needs no fault names in the twins of the latest world.
 	twins map[string]*search.Twins
-	// latest is what was left of the last world that had a known bug. That world has a case, and met the bugs of files.
+	// latest is what was left of the last world that had a known bug, and met has the files of its bugs. latestCase
+	// is the case that was asked for, which may have power failures where that of latest has kills.
 	latest     search.Remainder
 	latestCase plan.Case
 	met        []string

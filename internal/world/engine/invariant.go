@@ -16,8 +16,8 @@ type invariant struct {
 	what  string // for reports of its CPU, and of a panic in it
 	at    plan.Site
 	check func() error
-	// passed is the latest of its failures that the world has gone past, or nil.
-	passed *string
+	// wentPast is the message of its latest failure that the world has gone past, or nil.
+	wentPast *string
 }
 
 // idle has what is done whenever all goroutines of a world wait.
@@ -110,7 +110,7 @@ func (watch *idle) checkInvariants(all []invariant) {
 // failInvariant ends the world, unless the search has asked it to go past known failures.
 func (watch *idle) failInvariant(inv *invariant, err error) {
 	w, message := watch.w, unlabelled(err.Error())
-	if inv.passed != nil && *inv.passed == message { // it stays wrong, and is checked as often as time moves
+	if inv.wentPast != nil && *inv.wentPast == message { // it stays wrong, and is checked as often as time moves
 		return
 	}
 	w.failWith(&failure{
@@ -119,7 +119,7 @@ func (watch *idle) failInvariant(inv *invariant, err error) {
 	if w.accepted.waived == nil || w.failsTest() {
 		w.endAtFailure()
 	}
-	inv.passed = &message
+	inv.wentPast = &message
 }
 
 func (watch *idle) setDue(due []invariant) {
