@@ -1,7 +1,9 @@
 module github.com/terrella-go/terrella
 
-go 1.25.0
+go 1.27.0
 
+// The go command raises the libraries of a program under test to the versions that this file asks for, and to those
+// that they ask for. So x/exp and x/text stay at old releases, which raise little.
 require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/google/go-cmp v0.7.0

@@ -1,6 +1,6 @@
 module github.com/antithesishq/antithesis-sdk-go
 
-go 1.25.0
+go 1.27.0
 
 require github.com/terrella-go/terrella v0.0.0-20270105211433-abc1a9e05951
 

@@ -1,6 +1,6 @@
 module github.com/terrella-go/terrella/mcp
 
-go 1.25.0
+go 1.27.0
 
 require github.com/modelcontextprotocol/go-sdk v1.9.1
 

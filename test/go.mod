@@ -1,6 +1,6 @@
 module github.com/terrella-go/terrella/test
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/terrella-go/terrella v0.0.0

@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false # it would not save Terrella's own cache
       - name: Make room for the build caches
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
@@ -56,7 +56,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - run: go test -C internal/ci/release -count=1 -timeout=90m -run=TestInstall -v -install
 
@@ -69,7 +69,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server
       - run: go test -timeout=60m ./internal/world/machine/native/... ./sim/services/...
@@ -90,7 +90,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - name: Worlds without a container
         run: go test -short -timeout=30m ./internal/world/kernel/... ./checker/...

@@ -22,7 +22,7 @@ variables:
 
 .terrella:
   stage: test
-  image: golang:1.26
+  image: golang:1.27
   variables:
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # Terrella's toolchain, tools and data directories
     GOCACHE: $CI_PROJECT_DIR/.cache/go-build

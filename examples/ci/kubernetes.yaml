@@ -7,7 +7,7 @@
 # The image is also the cache. It has the servers of a compose file and the shells of its start scripts, of which you can leave
 # out what your tests don't use. One short campaign fills it with Terrella's toolchain, tools and data directories:
 #
-#   FROM golang:1.26
+#   FROM golang:1.27
 #   RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends \
 #       postgresql redis-server mariadb-server nginx locales dash bash
 #   ENV HOME=/cache

@@ -1,6 +1,6 @@
 module github.com/terrella-go/terrella/examples/hashiraft
 
-go 1.25.0
+go 1.27.0
 
 replace github.com/terrella-go/terrella => ../..
 

@@ -1,6 +1,6 @@
 module github.com/terrella-go/terrella/examples/images
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/go-sql-driver/mysql v1.11.0

@@ -1,6 +1,6 @@
 module github.com/terrella-go/terrella/examples/pebble
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/cockroachdb/pebble v1.1.5

@@ -1,7 +1,8 @@
 module github.com/terrella-go/terrella/examples/real
 
-go 1.26.0
+go 1.27.0
 
+// These are the programs under test. They stay at the releases in which the tests reproduce docs/evidence/found.md.
 require (
 	github.com/akrylysov/pogreb v0.10.2
 	github.com/hashicorp/go-hclog v1.6.2

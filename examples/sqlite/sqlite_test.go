@@ -16,7 +16,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log"
 	"os"
 	"sync/atomic"
 	"testing"
@@ -24,54 +23,9 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 	_ "github.com/ncruces/go-sqlite3/driver"
-	_ "github.com/ncruces/go-sqlite3/embed"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/sim"
-	"github.com/tetratelabs/wazero"
 )
-
-// machineCode is a directory with SQLite as wazero has compiled it.
-var machineCode string
-
-// TestMain has SQLite compiled before a world needs it.
-func TestMain(m *testing.M) {
-	var err error
-	if machineCode, err = os.MkdirTemp("", "sqlite-"); err != nil {
-		log.Fatal(err)
-	}
-	defer os.RemoveAll(machineCode)
-	if sqlite3.RuntimeConfig, err = load(); err != nil {
-		log.Fatal(err)
-	}
-	m.Run()
-}
-
-// load returns settings under which a process finds SQLite compiled in memory. Each world needs its own: every
-// process leaves a module in the cache, and the next world would take more steps to search it.
-// Memory is bounded, because what a crash takes is never closed.
-func load() (wazero.RuntimeConfig, error) {
-	cache, err := wazero.NewCompilationCacheWithDir(machineCode)
-	if err != nil {
-		return nil, err
-	}
-	const pages = 512 // of 64 KiB
-	config := wazero.NewRuntimeConfig().WithMemoryLimitPages(pages).WithCompilationCache(cache)
-	ctx := context.Background()
-	_, err = wazero.NewRuntimeWithConfig(ctx, config).CompileModule(ctx, sqlite3.Binary)
-	return config, err
-}
-
-// onSQLite adds a node that finds SQLite compiled.
-func onSQLite(w *sim.World, name string, run func(context.Context, *sim.Node) error) *sim.Node {
-	config, err := load()
-	if err != nil {
-		w.Fatalf("load SQLite: %v", err)
-	}
-	return w.Node(name, func(ctx context.Context, n *sim.Node) error {
-		sqlite3.RuntimeConfig = config
-		return run(ctx, n)
-	})
-}
 
 // crashes is how often a world takes the power away.
 const crashes = 10
@@ -89,7 +43,7 @@ func TestCrashes(t *testing.T) {
 			}
 			l.journal = "PRAGMA journal_mode=DELETE; PRAGMA synchronous=" + level
 		}
-		db := onSQLite(w, "db", l.serve)
+		db := w.Node("db", l.serve)
 		for range crashes {
 			time.Sleep(time.Duration(w.Rand("crash").Int64N(int64(200 * time.Millisecond))))
 			db.Crash()
@@ -109,7 +63,7 @@ func TestCrashes(t *testing.T) {
 func TestDriver(t *testing.T) {
 	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
 		var starts atomic.Int64
-		n := onSQLite(w, "db", func(ctx context.Context, n *sim.Node) error {
+		n := w.Node("db", func(ctx context.Context, n *sim.Node) error {
 			db, err := sql.Open("sqlite3", "file:starts.db?_pragma=synchronous(extra)")
 			if err != nil {
 				return err

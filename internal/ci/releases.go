@@ -10,7 +10,7 @@ import (
 )
 
 // fallback are tried where the go command can't tell which releases there are.
-const fallback = "go 1.25.5 1.26.8 1.27.5 1.28rc1"
+const fallback = "go 1.27.5 1.28rc1"
 
 // namedReleases has the releases that the flag -releases names, with commas between them.
 var namedReleases string

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"go/version"
 	"io"
 	"os"
 	"os/exec"
@@ -13,7 +12,6 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/build/toolchain"
 	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
 	"github.com/terrella-go/terrella/internal/world/kernel/selfcheck"
@@ -58,7 +56,7 @@ func testReleases(w io.Writer, releases []string, err error) error {
 			{"test", noVet, "-run=TestSameWorldsEachWay", "./cmd/terrella/internal/clitest"},
 			{"run", "./cmd/terrella", "test", noVet, "-short", "-timeout=30m", "./internal/world/kernel/...", "./sim"},
 		}
-		if databases.on && version.Compare(r, project.GoVersion("examples/stack")) >= 0 {
+		if databases.on {
 			commands = append(commands,
 				[]string{"run", "./cmd/terrella", "test", noVet, "./examples/stack/e2e", "-sim.runs=2"})
 		}

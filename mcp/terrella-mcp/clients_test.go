@@ -57,7 +57,7 @@ func serve(t *testing.T, told func(string)) *mcp.ClientSession {
 	t.Chdir(t.TempDir())
 	t.Setenv(standIn, "1")
 	t.Setenv("GOWORK", "off")
-	write(t, "go.mod", "module example.com/a\n\ngo 1.25\n")
+	write(t, "go.mod", "module example.com/a\n\ngo 1.27.0\n")
 	near, far := mcp.NewInMemoryTransports()
 	if _, err := newServer(self).Connect(t.Context(), far, nil); err != nil {
 		t.Fatal(err)

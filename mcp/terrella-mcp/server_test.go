@@ -286,7 +286,7 @@ func TestRefusedRouteGetsAnAnswer(t *testing.T) {
 	}
 	dir := t.TempDir()
 	err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":            {Data: []byte("module example.com/notes\n\ngo 1.25.0\n")},
+		"go.mod":            {Data: []byte("module example.com/notes\n\ngo 1.27.0\n")},
 		"cmd/notes/main.go": {Data: []byte(notesMain)},
 	})
 	if err != nil {

@@ -109,7 +109,7 @@ func (m *Module) Write(dir, root string) error {
 
 func (m *Module) goMod(root string) []byte {
 	const terrella = "github.com/terrella-go/terrella"
-	text := fmt.Appendf(nil, "module example.com/worlds\n\ngo 1.25.0\n\nrequire %s v0.0.0\n\nreplace %[1]s => %q\n",
+	text := fmt.Appendf(nil, "module example.com/worlds\n\ngo 1.27.0\n\nrequire %s v0.0.0\n\nreplace %[1]s => %q\n",
 		terrella, root)
 	for _, required := range m.Requires {
 		// Without the replacement, another module's requirement could raise the version.

@@ -1,8 +1,8 @@
 module github.com/terrella-go/terrella/cmd/terrella/e2e
 
-go 1.25.0
+go 1.27.0
 
-require github.com/rogpeppe/go-internal v1.14.1
+require github.com/rogpeppe/go-internal v1.16.0
 
 require (
 	github.com/cilium/ebpf v0.22.0 // indirect

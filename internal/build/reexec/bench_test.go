@@ -83,7 +83,7 @@ func serverModule(b *testing.B) string {
 	}
 	for name, text := range map[string]string{
 		"go.sum": string(sums),
-		"go.mod": "module server.example\n\ngo 1.25.0\n\nrequire github.com/terrella-go/terrella v0.0.0\n\n" +
+		"go.mod": "module server.example\n\ngo 1.27.0\n\nrequire github.com/terrella-go/terrella v0.0.0\n\n" +
 			"replace github.com/terrella-go/terrella => " + root + "\n",
 		"server/server.go": `package server
 

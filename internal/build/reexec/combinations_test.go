@@ -182,17 +182,17 @@ func newWorkspace(t *testing.T) *workspace {
 	w.write(t, "app/go.sum", string(sums))
 	w.write(t, "app/other.sum", string(sums))
 	for _, version := range []string{"1", "2"} {
-		w.write(t, "other"+version+"/go.mod", "module other.example\n\ngo 1.25.0\n")
+		w.write(t, "other"+version+"/go.mod", "module other.example\n\ngo 1.27.0\n")
 		w.write(t, "other"+version+"/other.go", "package other\n\nconst Version = "+version+"\n")
 		name := map[string]string{"1": "go", "2": "other"}[version]
-		w.write(t, "app/"+name+".mod", "module "+appPath+"\n\ngo 1.25.0\n\n"+
+		w.write(t, "app/"+name+".mod", "module "+appPath+"\n\ngo 1.27.0\n\n"+
 			"require (\n\tgithub.com/terrella-go/terrella v0.0.0\n\tother.example v0.0.0\n)\n\n"+
 			"require golang.org/x/exp "+versionOf(t, root, "golang.org/x/exp")+" // indirect\n\n"+
 			"require golang.org/x/text "+versionOf(t, root, "golang.org/x/text")+" // indirect\n\n"+
 			"replace (\n\tgithub.com/terrella-go/terrella => "+root+"\n\tother.example => ../other"+version+"\n)\n")
 	}
-	w.write(t, "lone/go.mod", "module lone.example\n\ngo 1.25.0\n")
-	w.write(t, "go.work", "go 1.25.0\n\nuse (\n\t./app\n\t./lone\n)\n")
+	w.write(t, "lone/go.mod", "module lone.example\n\ngo 1.27.0\n")
+	w.write(t, "go.work", "go 1.27.0\n\nuse (\n\t./app\n\t./lone\n)\n")
 	w.write(t, "overlay.json", `{"Replace": {"`+dir+`/app/stock/p/p.go": "`+dir+`/overlaid.txt", "`+
 		dir+`/app/patched/p/p.go": "`+dir+`/overlaid.txt"}}`)
 	// The two packages have all but one file in common.

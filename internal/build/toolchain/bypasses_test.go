@@ -17,9 +17,8 @@ import (
 	"testing"
 )
 
-// Go's linker lets a program refer to what the standard library marks by go:linkname, and up to Go 1.26 to
-// all of its assembly code. Each such name must be in a table of bypasses.go, or testdata/reachable.txt must
-// say why it lets nothing of the real machine into a world.
+// Go's linker lets a program refer to what the standard library marks by go:linkname. Each such name must be in a
+// table of bypasses.go, or testdata/reachable.txt must say why it lets nothing of the real machine into a world.
 func TestReachableNamesHaveDecisions(t *testing.T) {
 	found := make(map[string]string) // by name, where it was seen
 	all := eachStandardPackage(t, func(from Installation, pkg string) {
@@ -135,7 +134,7 @@ func readLinks(dir, pkg string) links {
 	var l links
 	context := build.Default
 	context.GOOS, context.CgoEnabled = "linux", false
-	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.26", "go1.27", "go1.28")
+	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.28")
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
 		matches := func(arch string) bool {

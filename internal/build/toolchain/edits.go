@@ -18,9 +18,9 @@ var edits = slices.Concat([]edit{
 	// What a goroutine, a timer and a bubble keep for their world.
 	{file: "runtime/runtime2.go", decl: "g", op: addField, text: "sim simG"},
 	// Libraries read a goroutine's id from the offset that it usually has, so simID takes that place. The
-	// offsets of the other three fields are known to the compiler.
+	// offsets of the other fields are known to the compiler.
 	{file: "runtime/runtime2.go", decl: "g", op: before, anchor: "goid         uint64",
-		text: "simID uint64; simDelta, simTests uintptr; simWorked bool; "},
+		text: "simID uint64; simDelta, simTests uintptr; simWorked bool; simComputed uint64; "},
 	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.goid = pp.goidcache", text: "; newg.simID = simGoid(newg)"},
 	{file: "runtime/proc.go", decl: "oneNewExtraM", op: after, anchor: "gp.goid = sched.goidgen.Add(1)", text: "; gp.simID = gp.goid"},
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "doInit(m.inittasks)", text: "if m == &firstmoduledata { simKeep(m.inittasks) }; "},
@@ -54,8 +54,7 @@ var edits = slices.Concat([]edit{
 
 	// The bubble's own counts of running goroutines are not kept in a world.
 	{file: "runtime/proc.go", decl: "casgstatus", op: replace, anchor: "if gp.bubble != nil {", text: "if gp.bubble != nil && !gp.bubble.sim.on {"},
-	{file: "runtime/proc.go", decl: "casgstatus", to: 25, op: before, anchor: "if oldval == _Grunning {", text: "if gp.bubble != nil && gp.bubble.sim.on { return }; "},
-	{file: "runtime/proc.go", decl: "casgstatus", from: 26, op: before, anchor: "if (oldval == _Grunning || oldval == _Gsyscall) &&", text: "if gp.bubble != nil && gp.bubble.sim.on { return }; "}, // scheduling latencies say nothing here
+	{file: "runtime/proc.go", decl: "casgstatus", op: before, anchor: "if (oldval == _Grunning || oldval == _Gsyscall) &&", text: "if gp.bubble != nil && gp.bubble.sim.on { return }; "}, // scheduling latencies say nothing here
 	{file: "runtime/synctest.go", decl: "(*synctestBubble).changegstatus", op: atEntry, text: "if bubble.sim.on { return }"},
 	{file: "runtime/synctest.go", decl: "(*synctestBubble).incActive", op: atEntry, text: "if bubble.sim.on { return }"},
 	{file: "runtime/synctest.go", decl: "(*synctestBubble).decActive", op: atEntry, text: "if bubble.sim.on { return }"},
@@ -73,8 +72,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/debug.go", decl: "NumCPU", op: atEntry, text: "if simWorldOf(getg()) != nil { return simProcs }"},
 	{file: "runtime/debug.go", decl: "NumGoroutine", op: atEntry, text: "if w := simWorldOf(getg()); w != nil { simPointLoad(nil); return w.visible() }"},
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "fn := main_main", text: "simMainBegun = true; simBegun(); "},
-	{file: "runtime/alg.go", decl: "alginit", to: 26, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
-	{file: "internal/runtime/maps/runtime_alg.go", decl: "AlgInit", from: 27, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
+	{file: "internal/runtime/maps/runtime_alg.go", decl: "AlgInit", op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
 	{file: "internal/runtime/maps/map.go", decl: "NewEmptyMap", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
 	{file: "internal/runtime/maps/map.go", decl: "NewMap", to: 27, op: replace, anchor: "uintptr(rand())",
 		text: "simSeed()"},
@@ -86,12 +84,9 @@ var edits = slices.Concat([]edit{
 	// Maps keyed by addresses are walked in an order that does not depend on them.
 	{file: "internal/runtime/maps/table.go", decl: "(*Iter).Init", op: atEntry, text: "if simOn != 0 && simInit(it, typ, m) { return }"},
 	{file: "internal/runtime/maps/table.go", decl: "(*Iter).Next", op: atEntry, text: "if it.dirIdx == simSorted { it.simNext(); return }"},
-	{file: "internal/runtime/maps/runtime.go", decl: "runtime_mapassign", from: 26, op: atEntry, text: "simNumberKey(typ.Key, key)"},
-	{file: "internal/runtime/maps/runtime_swiss.go", decl: "runtime_mapassign", to: 25, op: atEntry, text: "simNumberKey(typ.Key, key)"},
-	{file: "internal/runtime/maps/runtime_fast64.go", decl: "runtime_mapassign_fast64ptr", from: 26, op: atEntry, text: "simNumber(key)"},
-	{file: "internal/runtime/maps/runtime_fast64_swiss.go", decl: "runtime_mapassign_fast64ptr", to: 25, op: atEntry, text: "simNumber(key)"},
-	{file: "internal/runtime/maps/runtime_fast32.go", decl: "runtime_mapassign_fast32ptr", from: 26, op: atEntry, text: "simNumber(key)"},
-	{file: "internal/runtime/maps/runtime_fast32_swiss.go", decl: "runtime_mapassign_fast32ptr", to: 25, op: atEntry, text: "simNumber(key)"},
+	{file: "internal/runtime/maps/runtime.go", decl: "runtime_mapassign", op: atEntry, text: "simNumberKey(typ.Key, key)"},
+	{file: "internal/runtime/maps/runtime_fast64.go", decl: "runtime_mapassign_fast64ptr", op: atEntry, text: "simNumber(key)"},
+	{file: "internal/runtime/maps/runtime_fast32.go", decl: "runtime_mapassign_fast32ptr", op: atEntry, text: "simNumber(key)"},
 	{file: "runtime/mheap.go", decl: "mspan", op: addField, text: "sim, simIDs *simTable"},
 	{file: "runtime/mgcsweep.go", decl: "(*sweepLocked).sweep", op: before, anchor: "s.allocBits = s.gcmarkBits", text: "simSweep(s, s.sim); simSweep(s, s.simIDs); "},
 	{file: "runtime/mheap.go", decl: "(*mheap).freeSpanLocked", op: atEntry, text: "simTableFreed(&s.sim); simTableFreed(&s.simIDs)"},
@@ -121,16 +116,6 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: after, anchor: `t.trace("maybeAdd")`, text: "; if t.isFake { simRefresh(t, getg().bubble) }"},
 	{file: "time/time.go", decl: "Since", op: replace, anchor: "Now().Sub(t)", text: "simSince(t)"},
 	{file: "time/time.go", decl: "Now", op: replace, anchor: "mono -= startNano", text: "if mono < 0 { mono = ^mono } else { mono -= startNano }"},
-
-	// Go 1.25 lacks what a kill needs: the way from a goroutine to the semaphore or condition that
-	// it waits for.
-	{file: "runtime/sema.go", decl: "(*semaRoot).queue", to: 25, op: after, anchor: "s.elem = unsafe.Pointer(addr)", text: "; s.g.waiting = s"},
-	{file: "runtime/sema.go", decl: "(*semaRoot).dequeue", to: 25, op: before, anchor: "s.elem = nil", text: "s.g.waiting = nil; "},
-	{file: "runtime/sema.go", decl: "notifyListWait", to: 25, op: after, anchor: "l.tail = s", text: "; s.elem = unsafe.Pointer(l); s.g.waiting = s"},
-	{file: "runtime/sema.go", decl: "notifyListWait", to: 25, op: before, anchor: "releaseSudog(s)", text: "s.g.waiting = nil; s.elem = nil; "},
-	// There the Reset of a stopped timer that somebody waits for waits for a lock that it holds, if
-	// the timer is due at once.
-	{file: "runtime/time.go", decl: "(*timer).modify", to: 25, op: before, anchor: "t.unlockAndRun(bubble.now, bubble)", text: "if !async && t.isChan { unlock(&t.sendLock) }; "},
 
 	// A goroutine starts with the stack that it will need.
 	{file: "runtime/proc.go", decl: "newproc1", op: before, anchor: "totalSize := uintptr(",
@@ -202,6 +187,8 @@ var edits = slices.Concat([]edit{
 	{file: "internal/godebug/godebug.go", decl: "(*Setting).Value", op: atEntry, text: "runtime_simHold(); defer runtime_simRelease()"},
 	{file: "encoding/json/encode.go", decl: "typeEncoder", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/json/encode.go", decl: "typeFields", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
+	{file: "encoding/json/v2/errors.go", decl: "(*SemanticError).Error", op: replace, anchor: "errorModalVerb()",
+		text: `"cannot"`}, // each process draws one of two wordings
 	{file: "encoding/gob/type.go", decl: "buildTypeInfo", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/encode.go", decl: "buildEncEngine", to: 27, op: atEntry,
 		text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
@@ -266,8 +253,7 @@ var edits = slices.Concat([]edit{
 	// A node has no threads to tell apart. A real one would be lost each time that its goroutine is killed.
 	{file: "runtime/proc.go", decl: "LockOSThread", op: atEntry, text: "if getg().sim.hosted { return }"},
 	{file: "runtime/malloc.go", decl: "mallocgcLarge", op: atEntry, text: "simAllocates(size)"},
-	{file: "runtime/map.go", decl: "makemap", from: 26, op: atEntry, text: "if hint > 1<<16 { simMakesMap(hint, t.GroupSize) }"},
-	{file: "runtime/map_swiss.go", decl: "makemap", to: 25, op: atEntry, text: "if hint > 1<<16 { simMakesMap(hint, t.GroupSize) }"},
+	{file: "runtime/map.go", decl: "makemap", op: atEntry, text: "if hint > 1<<16 { simMakesMap(hint, t.GroupSize) }"},
 	{file: "runtime/stack.go", decl: "newstack", op: replace, anchor: "newsize > maxstacksize || newsize > maxstackceiling",
 		text: "!simGrows(gp, newsize) && (newsize > maxstacksize || newsize > maxstackceiling)"},
 
@@ -316,8 +302,8 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/mprof.go", decl: "blockProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
 	{file: "runtime/mprof.go", decl: "mutexProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
 	{file: "runtime/mprof.go", decl: "threadCreateProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
-	{file: "runtime/mprof.go", decl: "goroutineLeakProfileWithLabels", from: 26, op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
-	{file: "runtime/mgc.go", decl: "goroutineLeakGC", from: 26, op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
+	{file: "runtime/mprof.go", decl: "goroutineLeakProfileWithLabels", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
+	{file: "runtime/mgc.go", decl: "goroutineLeakGC", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/cpuprof.go", decl: "SetCPUProfileRate", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/cpuprof.go", decl: "runtime_pprof_readProfile", op: atEntry, text: "if simWorldOf(getg()) != nil { return simNoSamples() }"},
 	{file: "runtime/heapdump.go", decl: "runtime_debug_WriteHeapDump", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
@@ -339,8 +325,8 @@ var edits = slices.Concat([]edit{
 func tinyEdits() (edits []edit) {
 	for _, e := range []edit{
 		{file: "runtime/malloc.go", decl: "mallocgcTiny"},
-		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySC2", from: 27},
-		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySlowPath", from: 27},
+		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySC2"},
+		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySlowPath"},
 	} {
 		e.op, e.text = after, " && getg().bubble == nil"
 		for _, e.anchor = range []string{"c.tiny != 0", "c.tiny == 0)"} {

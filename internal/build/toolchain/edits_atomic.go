@@ -10,8 +10,7 @@ func mapPoints() (edits []edit) {
 	for _, method := range strings.Fields("Load Range Store Clear LoadOrStore LoadAndDelete Delete Swap CompareAndSwap CompareAndDelete") {
 		text := fmt.Sprintf("if runtime_simOn != 0 { m.simPoint(%t) }", method == "Load" || method == "Range")
 		edits = append(edits,
-			edit{file: "sync/hashtriemap.go", decl: "(*Map)." + method, to: 25, op: atEntry, text: text},
-			edit{file: "sync/map.go", decl: "(*Map)." + method, from: 26, op: atEntry, text: text})
+			edit{file: "sync/map.go", decl: "(*Map)." + method, op: atEntry, text: text})
 	}
 	return edits
 }

@@ -52,10 +52,9 @@ func testingEdits() []edit {
 
 		// Folders of a world are gone when it has ended, however it did.
 		{file: file, decl: "(*common).TempDir", op: atEntry, text: here + "; " + onNode + "; " + quiet},
-		{file: file, decl: "(*common).TempDir", to: 25, op: before, anchor: "c.Cleanup(func() {", text: "c.simFolder(); "},
-		{file: file, decl: "(*common).makeTempDir", from: 26, op: before, anchor: "c.Cleanup(func() {", text: "c.simFolder(); "},
-		{file: file, decl: "(*common).ArtifactDir", from: 26, op: atEntry, text: here + "; " + onNode},
-		{file: file, decl: "(*common).makeArtifactDir", from: 26, op: replace, anchor: `os.MkdirTemp(artifactBase, "")`, text: "c.simArtifacts(artifactBase)"},
+		{file: file, decl: "(*common).makeTempDir", op: before, anchor: "c.Cleanup(func() {", text: "c.simFolder(); "},
+		{file: file, decl: "(*common).ArtifactDir", op: atEntry, text: here + "; " + onNode},
+		{file: file, decl: "(*common).makeArtifactDir", op: replace, anchor: `os.MkdirTemp(artifactBase, "")`, text: "c.simArtifacts(artifactBase)"},
 	}
 	for _, method := range []string{"Attr", "Context", "Error", "Errorf", "Fatal", "Fatalf", "FailNow", "Log", "Logf",
 		"Output", "Skip", "Skipf", "SkipNow"} {

@@ -13,7 +13,7 @@ import (
 
 // oldest and newest are the minor releases that the edits were made for.
 const (
-	oldest = 25
+	oldest = 27
 	newest = 28
 )
 

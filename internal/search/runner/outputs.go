@@ -102,13 +102,12 @@ func replayHint(file string) string {
 	return "for the full report, and more ways to debug it, run " + report.ReplayCommand(file) + "\n"
 }
 
-// artifactDir returns the folder for the artifacts of a test, where this release of Go has one and
-// -artifacts is given, without which it does not outlive the test.
+// artifactDir returns the folder for the artifacts of a test, if -artifacts is given, without
+// which it does not outlive the test.
 func artifactDir(t *testing.T) (string, bool) {
-	keeper, ok := any(t).(interface{ ArtifactDir() string })
-	if f := flag.Lookup("test.artifacts"); !ok || f == nil || f.Value.String() != "true" {
+	if f := flag.Lookup("test.artifacts"); f == nil || f.Value.String() != "true" {
 		return "", false
 	}
-	dir, err := filepath.Abs(keeper.ArtifactDir())
+	dir, err := filepath.Abs(t.ArtifactDir())
 	return dir, err == nil
 }

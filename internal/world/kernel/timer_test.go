@@ -11,8 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
-// Timers that are due when they are set. Unpatched, Go 1.25 never comes back from the last of them, which
-// waits for a lock that it holds.
+// Timers that are due when they are set.
 func TestTimersDueAtOnce(t *testing.T) {
 	fired := 0
 	res := kernel.Run(kernel.Config{Seed: 1, MaxSteps: 1000}, func() {

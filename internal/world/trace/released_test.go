@@ -83,7 +83,7 @@ func TestReleasedCodeAndChangesOpenWhole(t *testing.T) {
 	}
 	var again bytes.Buffer
 	if err := run.WritePacked(&again); err != nil || run.Extra != nil || unpack(t, again.Bytes()) != unpack(t, data) {
-		t.Errorf("%v; the unknown fields are %q, and it is written again as\n%s", err, run.Extra, unpack(t, again.Bytes()))
+		t.Errorf("%v; the unknown fields are %v, and it is written again as\n%s", err, run.Extra, unpack(t, again.Bytes()))
 	}
 	got := []string{
 		run.Code.Branches[0].Ignored.Text, run.Code.Crashes[6][0].State, run.Code.Left[0].Socket.Broken, run.Code.Left[1].Locked,
@@ -112,7 +112,7 @@ func openWhole(t *testing.T, name string) *Run {
 	}
 	var again bytes.Buffer
 	if err := run.WritePacked(&again); err != nil || run.Extra != nil || unpack(t, again.Bytes()) != unpack(t, data) {
-		t.Errorf("%s is not written again as it was: %v; the unknown fields are %q", name, err, run.Extra)
+		t.Errorf("%s is not written again as it was: %v; the unknown fields are %v", name, err, run.Extra)
 	}
 	return run
 }

@@ -1,16 +1,16 @@
 module github.com/terrella-go/terrella/test/conform/system
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/terrella-go/terrella v0.0.0
-	golang.org/x/net v0.40.0
-	golang.org/x/sys v0.47.0
+	golang.org/x/net v0.65.0
+	golang.org/x/sys v0.51.0
 )
 
 require (
 	golang.org/x/exp v0.0.0-20250620022241-b7579e27df2b // indirect
-	golang.org/x/text v0.25.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 	pgregory.net/rapid v1.3.0 // indirect
 )
 

@@ -44,8 +44,6 @@ func (t *Toolchain) forExisting() (*Toolchain, error) {
 	origin, _ := self.Find() // both have worked for the files
 	more.library.Toolchain, more.library.Version = more.Dir, origin.Version
 	more.library.Source, _ = self.Source()
-	// Modules of before Go 1.23 ask for timers that worlds don't have.
-	os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",asynctimerchan=0", ","))
 	return &more, nil
 }
 

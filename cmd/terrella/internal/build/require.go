@@ -93,22 +93,26 @@ func RequireTerrella(to io.Writer, dir string) error {
 }
 
 // OldestGo is the go line that a module needs in order to require Terrella.
-const OldestGo = "1.25.0"
+const OldestGo = "1.27.0"
+
+// oldestRaised is the oldest go line that terrella init raises. Over more releases, too many defaults of the user's
+// program would change with it.
+const oldestRaised = "go1.25"
 
 var (
 	goLine       = regexp.MustCompile(`(?m)^go\s+(\S+)`)
 	requiredLine = regexp.MustCompile(`(?m)^(?:require)?\s*(\S+) (v\S+)\s*(?://.*)?$`)
 )
 
-// GoLine returns that of the module in root, "" if there is none. TooOld says that Terrella would raise it to another
-// release of Go.
+// GoLine returns that of the module in root, "" if there is none. TooOld says that it should not be raised to
+// OldestGo.
 func GoLine(root string) (line string, tooOld bool) {
 	text := readModFile(filepath.Join(root, "go.mod"))
 	m := goLine.FindSubmatch(text)
 	if root == "" || m == nil {
 		return "", false
 	}
-	return string(m[1]), version.Compare(version.Lang("go"+string(m[1])), version.Lang("go"+OldestGo)) < 0
+	return string(m[1]), version.Compare(version.Lang("go"+string(m[1])), oldestRaised) < 0
 }
 
 // tellRaised says which versions in a go.mod or a go.work are others than before, since production builds get them too.

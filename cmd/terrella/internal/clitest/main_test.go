@@ -146,4 +146,4 @@ func tree(t *testing.T, files map[string]string) string {
 }
 
 // goMod returns the go.mod file of a module without requirements.
-func goMod(path string) string { return "module " + path + "\n\ngo 1.25.0\n" }
+func goMod(path string) string { return "module " + path + "\n\ngo 1.27.0\n" }

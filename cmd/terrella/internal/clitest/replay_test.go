@@ -85,10 +85,6 @@ func TestArtifacts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds the tests again to explain a failure")
 	}
-	if strings.HasPrefix(host.release, "go1.25") { // which keeps no artifacts: there the report tells how to get a page
-		call{dir: filepath.Join("testdata", "worlds"), args: []string{"test", "-run", "TestProperty", "-sim.dir=", "."}}.run(t).want(t, 1, "add -sim.trace=run.html")
-		return
-	}
 	out := t.TempDir()
 	got := call{dir: filepath.Join("testdata", "worlds"), args: []string{"test", "-count=1", "-run", "TestProperty", "-sim.dir=", "-artifacts", "-outputdir=" + out, "."}}.run(t)
 	got.want(t, 1, "run.html")

@@ -149,7 +149,7 @@ func TestTestWritesHere(t *testing.T) {
 func TestTestWorkspace(t *testing.T) {
 	top := tree(t, modules)
 	work := filepath.Join(top, "go.work")
-	if err := os.WriteFile(work, []byte("go 1.25.0\n\nuse (\n\t.\n\t./sub\n)\n"), 0o666); err != nil {
+	if err := os.WriteFile(work, []byte("go 1.27.0\n\nuse (\n\t.\n\t./sub\n)\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	call{top, []string{"GOWORK=" + work}, []string{"test", ".", "./sub/..."}}.run(t).
@@ -162,7 +162,7 @@ func TestModuleOutsideTheWorkspace(t *testing.T) {
 		t.Skip("long: builds the tests of two modules")
 	}
 	top := tree(t, modules)
-	if err := os.WriteFile(filepath.Join(top, "go.work"), []byte("go 1.25.0\n\nuse .\n"), 0o666); err != nil {
+	if err := os.WriteFile(filepath.Join(top, "go.work"), []byte("go 1.27.0\n\nuse .\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	env := []string{"GOWORK="}

@@ -63,8 +63,8 @@ func findStack(dir string, files []string) *stackTest {
 }
 
 // setApart returns the directory for the test. That is no package with code, since each node would run its init
-// functions. The test gets a module of its own if Terrella would raise the go line of the user's, or end up in its
-// vendor directory.
+// functions. The test gets a module of its own if the go line of the user's is too old to raise, or if Terrella
+// would end up in its vendor directory.
 func (s *stackTest) setApart(dir string) string {
 	root := project.ModuleRoot(s.Dir)
 	descend := func() { dir, s.Dir = filepath.Join(dir, planner.OwnDir), filepath.Join(s.Dir, planner.OwnDir) }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/version"
 	"io"
 	"os"
 	"os/exec"
@@ -24,25 +23,21 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/build/images"
 	"github.com/terrella-go/terrella/internal/build/reexec/link"
-	"github.com/terrella-go/terrella/internal/build/toolchain"
 	"github.com/terrella-go/terrella/internal/report/decode/traffic"
 	"github.com/terrella-go/terrella/internal/stack/stackplan"
 )
 
 // onDemand lists the programs that Terrella downloads when a run first needs them. Only running a test tells which of
 // them it uses, so pull --modules fetches them all.
-var onDemand = []struct {
-	path  string
-	minGo string // the oldest Go that builds the program, or "" if each supported release does
-}{
-	{self.Module + "/sim/compose/reader", ""},
-	{self.Module + "/" + images.Puller, ""},
-	{traffic.Decoder, ""},
-	{self.Module + "/sim/services/servers/kafka", "go1.26"},
-	{self.Module + "/sim/services/servers/oidc", "go1.26"},
-	{self.Module + "/sim/services/servers/s3", "go1.26"},
-	{pinned.NATS, "go1.26"},
-	{pinned.Etcd, "go1.26"},
+var onDemand = []string{
+	self.Module + "/sim/compose/reader",
+	self.Module + "/" + images.Puller,
+	traffic.Decoder,
+	self.Module + "/sim/services/servers/kafka",
+	self.Module + "/sim/services/servers/oidc",
+	self.Module + "/sim/services/servers/s3",
+	pinned.NATS,
+	pinned.Etcd,
 }
 
 // runWithModules is terrella pull --modules. It first pulls the images, if the arguments ask for any.
@@ -140,16 +135,8 @@ func requiresTerrella(root string) bool {
 
 // fetchOnDemand downloads the programs of onDemand for the tests in a directory.
 func (f fetcher) fetchOnDemand(dir string) error {
-	installed, err := toolchain.Find(dir)
-	if err != nil {
-		return err
-	}
-	for _, p := range onDemand {
-		if version.Compare(installed.Release, p.minGo) < 0 {
-			console.Screen.Note(fmt.Sprintf("skipping %s, which needs %s or newer", p.path, p.minGo))
-			continue
-		}
-		if err := f.in(dir).Fetch(link.Program{Path: p.path}); err != nil {
+	for _, program := range onDemand {
+		if err := f.in(dir).Fetch(link.Program{Path: program}); err != nil {
 			return fmt.Errorf("cannot download %w", err)
 		}
 	}

@@ -1,10 +1,10 @@
 module github.com/terrella-go/terrella/internal/build/images/pull
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/google/go-containerregistry v0.22.1
-	github.com/klauspost/compress v1.19.2
+	github.com/klauspost/compress v1.21.1
 )
 
 require (

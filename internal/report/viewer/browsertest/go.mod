@@ -1,11 +1,11 @@
 module github.com/terrella-go/terrella/internal/report/viewer/browsertest
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/anishathalye/porcupine v1.3.1
-	github.com/chromedp/cdproto v0.159.0
-	github.com/chromedp/chromedp v0.23.0
+	github.com/chromedp/cdproto v0.162.8
+	github.com/chromedp/chromedp v0.25.0
 	github.com/terrella-go/terrella v0.0.0
 )
 

@@ -330,7 +330,7 @@ func TestDamagedPage(t *testing.T) {
 }
 
 // axeVersion is pinned: rules change from one to the next.
-const axeVersion = "4.14.1"
+const axeVersion = "4.14.2"
 
 // axe-core, by its npm package, finds nothing to complain of.
 func TestAccessible(t *testing.T) {

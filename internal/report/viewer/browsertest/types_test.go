@@ -7,7 +7,7 @@ import (
 )
 
 // typescriptVersion is pinned, as axeVersion is.
-const typescriptVersion = "5.9.3"
+const typescriptVersion = "7.1.2"
 
 // The page's modules agree with the types in their comments, and import and declare nothing that
 // they do not use.

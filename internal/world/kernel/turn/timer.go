@@ -6,9 +6,9 @@ import "time"
 // off even if that node is gone by then, and what the goroutine decides later does not depend on
 // whether it was called. The simulator's own parts wake their own goroutines by it.
 //
-// Outside a world it is t.Reset(d), but not before the next nanosecond: see soonest.
+// Outside a world it is t.Reset(d).
 func Reset(t *time.Timer, d time.Duration) {
 	group := apart()
-	t.Reset(max(d, soonest))
+	t.Reset(d)
 	together(group)
 }

@@ -73,9 +73,6 @@ type simResult struct {
 
 // simNew makes a world that has not begun.
 func simNew(c *simConfig) unsafe.Pointer {
-	if simAsyncTimers() {
-		panic(plainError("terrella: worlds can't run with asynctimerchan=1. Take it out of the variable GODEBUG, or out of the godebug lines in go.mod"))
-	}
 	b := &synctestBubble{id: bubbleGen.Add(1), now: c.start}
 	lockInit(&b.mu, lockRankSynctest)
 	lockInit(&b.timers.mu, lockRankTimers)

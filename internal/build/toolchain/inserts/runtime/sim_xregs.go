@@ -1,4 +1,4 @@
-//go:build ignore && go1.26
+//go:build ignore
 
 package runtime
 

@@ -125,7 +125,7 @@ func simNew(outer *T, s *simTest) *T {
 		// tests, and what a world does follows from its seed alone.
 		tstate: newTestState(runtime.GOMAXPROCS(0), &matcher{filter: simpleMatch{}, skip: alternationMatch{}, subNames: map[string]int32{}}),
 	}
-	t.simPaths(&outer.common)
+	t.modulePath, t.importPath = outer.modulePath, outer.importPath // they name the folder of artifacts
 	t.setOutputWriter()
 	return t
 }

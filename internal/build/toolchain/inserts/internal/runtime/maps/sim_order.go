@@ -47,7 +47,7 @@ func simNumber(p unsafe.Pointer) uint64
 func simWalks(on bool)
 
 // simInit begins an iteration in order and reports whether it is to be one.
-func simInit(it *Iter, typ *simMapType, m *Map) bool {
+func simInit(it *Iter, typ *abi.MapType, m *Map) bool {
 	if m == nil || m.used < 2 || !simAddresses(typ.Key) || !simOrdered() {
 		return false
 	}
@@ -75,7 +75,7 @@ func simInit(it *Iter, typ *simMapType, m *Map) bool {
 
 // SimUnordered returns an iterator that follows the layout of a map, and draws no random number.
 func SimUnordered(typ *abi.Type, m *Map) Iter {
-	raw := Iter{typ: (*simMapType)(unsafe.Pointer(typ)), m: m, globalDepth: m.globalDepth, clearSeq: m.clearSeq}
+	raw := Iter{typ: (*abi.MapType)(unsafe.Pointer(typ)), m: m, globalDepth: m.globalDepth, clearSeq: m.clearSeq}
 	if m.dirLen <= 0 {
 		raw.dirIdx = -1
 		raw.group.data = m.dirPtr
@@ -169,7 +169,7 @@ func simNumberKey(t *abi.Type, key unsafe.Pointer) {
 //go:linkname simNumberHeapKey
 func simNumberHeapKey(key *any) {
 	words := (*[2]unsafe.Pointer)(unsafe.Pointer(key))
-	if t := (*abi.Type)(words[0]); t != nil && simAddresses(t) && (!simDirect(t) || simInHeap(words[1])) {
+	if t := (*abi.Type)(words[0]); t != nil && simAddresses(t) && (!t.IsDirectIface() || simInHeap(words[1])) {
 		simHash(t, simData(t, words), 0)
 	}
 }
@@ -196,7 +196,7 @@ func simKeyOrder(key *any, salt uint64) uint64 {
 
 // simData returns the address of the value in an interface's words.
 func simData(t *abi.Type, words *[2]unsafe.Pointer) unsafe.Pointer {
-	if simDirect(t) {
+	if t.IsDirectIface() {
 		return unsafe.Pointer(&words[1])
 	}
 	return words[1]

@@ -1,5 +1,0 @@
-//go:build ignore && !go1.26
-
-package testing
-
-func (c *common) simPaths(outer *common) {}
