@@ -68,13 +68,29 @@ func TestExtraWorldsKeepNoTestFromEnding(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: it uses up the limits of real time")
 	}
-	for args, want := range map[string]string{
-		"-test.run=^TestComputes$":                              "its worlds compute much more than their steps say",
-		"-test.run=^TestPass$ -test.count=50 -test.timeout=20s": "the later tests after 32, because of -timeout",
-	} {
-		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
-		if code != 0 || !strings.Contains(out, want) {
-			t.Errorf("%s: exit code %d; want 0, and %q in\n%s", args, code, want, out)
+	out, code := replayPlanted(t, nil, "-test.v", "-test.short=false", "-test.run=^TestPass$", "-test.count=50",
+		"-test.timeout=20s")
+	if want := "the later tests after 32, because of -timeout"; code != 0 || !strings.Contains(out, want) {
+		t.Errorf("exit code %d; want 0, and %q in\n%s", code, want, out)
+	}
+}
+
+// These worlds have few steps, by which each test would get thousands of them.
+func TestWorldsThatComputeAreFewer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: each test computes for seconds")
+	}
+	seeds := regexp.MustCompile(`TestComputes\w+: \d{2,3} seeds, .*`)
+	timing := regexp.MustCompile(` in real \S+`)
+	run := func(env ...string) string {
+		out, _ := replayPlanted(t, env, "-test.v", "-test.short=false", "-test.run=^TestComputes")
+		summaries := seeds.FindAllString(out, -1)
+		if len(summaries) != 3 {
+			t.Fatalf("want three tests with fewer than 1000 seeds in\n%s", out)
 		}
+		return timing.ReplaceAllString(strings.Join(summaries, "\n"), "")
+	}
+	if usual, slow := run(), run("GOGC=1", "GOMAXPROCS=1"); usual != slow {
+		t.Errorf("the tests have run\n%s\nbut in a slow process\n%s", usual, slow)
 	}
 }

@@ -60,7 +60,8 @@ func (s *Seeds) tasks(first, count int) []pool.Task {
 // steps, but they are most of the work when a small program is in a long storm.
 func costOf(o *pool.Outcome) time.Duration {
 	const faultCost, processCost = 10 * time.Microsecond, 100 * time.Microsecond
-	cost := o.Cost() + time.Duration(o.Processes)*processCost
+	// The cost of a step includes what an ordinary program computes in it, but not the hash of a password.
+	cost := max(o.Cost(), o.Computation()) + time.Duration(o.Processes)*processCost
 	for _, count := range o.Faults {
 		cost += time.Duration(count) * faultCost
 	}

@@ -62,6 +62,7 @@ func TestBudgetCountsWhatTakesFewSteps(t *testing.T) {
 	for name, o := range map[string]results.Outcome{
 		"40 restarts": {Processes: 40},
 		"500 faults":  {Faults: map[string]int{"jump": 200, "delay": 300}},
+		"a long hash": {Computed: 100_000_000},
 	} {
 		if cost := costOf(&pool.Outcome{Outcome: o}); cost < 10*empty {
 			t.Errorf("a world with %s costs %v, and an empty one %v; want ten times as much", name, cost, empty)

@@ -15,16 +15,6 @@ func Unserved(pid int) time.Duration { return schedstat(pid, 1) }
 // Served returns for how long the threads of a process have run, or 0 if that is not known.
 func Served(pid int) time.Duration { return schedstat(pid, 0) }
 
-// CPU returns for how long the threads of a process and of its children have run, or 0 if that is not
-// known. Those that have ended are left out.
-func CPU(pid int) time.Duration {
-	all := Served(pid)
-	for _, child := range Children(pid) {
-		all += Served(child.ID)
-	}
-	return all
-}
-
 // schedstat adds up one field of the scheduler's statistics for all threads of a process.
 func schedstat(pid, field int) time.Duration {
 	var all time.Duration

@@ -31,3 +31,10 @@ func (o *Outcome) Size() uint64 { return o.Steps + uint64((o.realWork()/4+o.chec
 func (o *Outcome) Cost() time.Duration {
 	return worldCost + time.Duration(o.Steps)*stepCost + o.realWork() + o.checkerWork()
 }
+
+// Computation returns roughly how long the program of a run has computed, which its steps don't show. It is counted
+// like [Outcome.Cost].
+func (o *Outcome) Computation() time.Duration {
+	const operationsPerNanosecond = 12
+	return time.Duration(o.Computed / operationsPerNanosecond)
+}

@@ -14,6 +14,8 @@ type Outcome struct {
 	Elapsed  time.Duration `json:"elapsed"`  // virtual
 	Schedule plan.Number   `json:"schedule"` // hash of all scheduling decisions
 	Events   plan.Number   `json:"events"`   // hash of all events
+	// Computed is roughly how many operations the Go code of the program has computed.
+	Computed uint64 `json:"computed,omitempty"`
 	// Processes is how many the nodes have started.
 	Processes int `json:"processes,omitempty"`
 	// RealCalls and RealStarts count the system calls of real programs, and how often one was started.

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/runner/catalogue"
@@ -23,9 +22,6 @@ const (
 	budget = 2 * time.Second
 	// raceSlowdown is about how much longer a step takes under the race detector.
 	raceSlowdown = 10
-	// maxSlowdown is how much longer the worlds may take than their steps say. A slow machine stays far below
-	// that, but a world that hashes a password does not, and must not run thousands of times.
-	maxSlowdown = 15
 	// timeoutShare says that the extra worlds of all tests together get a quarter of the -timeout at most. That
 	// is counted in steps too, so that a slow machine runs the same worlds.
 	timeoutShare = 4
@@ -49,12 +45,11 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 	if s.config.Fresh {
 		extra.Overhead = results.StartCost
 	}
-	var clock *stopwatch
 	costBefore := extraCost
 	extra.Allowed = func(done float64) bool {
 		extraCost = costBefore + time.Duration(done*float64(budget))
-		if clock != nil {
-			return s.mayGoOn(clock, done)
+		if done > 0 {
+			return s.mayGoOn()
 		}
 		if s.sum.Skipped == s.sum.Worlds {
 			return false
@@ -64,21 +59,17 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 				first.Count, why, setRuns))
 			return false
 		}
-		clock = newStopwatch()
-		return s.mayGoOn(clock, done)
+		return s.mayGoOn()
 	}
 	return extra
 }
 
-// mayGoOn reports whether another extra world may run after a part of the budget, and says why if not.
-func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
+// mayGoOn reports whether another extra world may run, and says why if not.
+func (s *testSearch) mayGoOn() bool {
 	why := s.couldNotice()
 	switch timeout := testTimeout(); {
 	case why != nil:
 		s.Warn(fmt.Sprintf("the test ends after %d seeds, since it could notice more: %v; %s", s.seeds, why, setRuns))
-	case clock.exceeds(budget + time.Duration(done*maxSlowdown*float64(budget))):
-		s.Warn(fmt.Sprintf("the test ends after %d seeds, since its worlds compute much more than their steps say; %s",
-			s.seeds, setRuns))
 	case timeout > 0 && extraCost > timeout/timeoutShare:
 		warnOfTimeout.Do(func() {
 			s.Warn(fmt.Sprintf("the test ends after %d seeds, and the later tests after %d, because of -timeout",
@@ -92,26 +83,6 @@ func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
 
 func testTimeout() time.Duration {
 	return flag.Lookup("test.timeout").Value.(flag.Getter).Get().(time.Duration)
-}
-
-// A stopwatch measures CPU time where the system tells it, so that a busy machine runs as many worlds as an idle
-// one. To ask for it takes longer than many a world, so it goes by real time as far as it can.
-type stopwatch struct {
-	began     time.Time
-	cpuBefore time.Duration // 0 if it is not known
-	waited    time.Duration // real time that is known to have been no CPU time
-}
-
-func newStopwatch() *stopwatch {
-	return &stopwatch{began: time.Now(), cpuBefore: processes.CPU(os.Getpid())}
-}
-
-func (w *stopwatch) exceeds(limit time.Duration) bool {
-	real := time.Since(w.began)
-	if real-w.waited > limit && w.cpuBefore > 0 {
-		w.waited = real - (processes.CPU(os.Getpid()) - w.cpuBefore)
-	}
-	return real-w.waited > limit
 }
 
 var errEscaped = errors.New("a world has changed a real file, shared the variables of a package, " +

@@ -41,6 +41,7 @@ func (o *outcome) report() *pool.Outcome {
 			Seed:         plan.Number(o.input.Seed),
 			Strategy:     o.result.Strategy,
 			Steps:        o.result.Steps,
+			Computed:     o.result.Computed,
 			Elapsed:      o.result.Elapsed,
 			Schedule:     plan.Number(o.result.Hash),
 			Events:       plan.Number(w.log.Hash()),

@@ -84,6 +84,8 @@ type result struct {
 	circled bool
 	cut     uintptr
 
+	computed uint64
+
 	helper       string
 	unshared     []unshared
 	unregistered unshared

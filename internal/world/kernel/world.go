@@ -119,6 +119,7 @@ type Result struct {
 	Strategy string        // name of the one that was drawn or given; empty if the world was steered
 	Steps    uint64        // scheduling decisions made
 	Hash     uint64        // of all of them
+	Computed uint64        // roughly how many operations the program has computed
 	Elapsed  time.Duration // virtual time that passed
 	Created  uint64        // goroutines that were started
 	Left     int           // goroutines that were there at the end, the world's function aside
@@ -216,6 +217,7 @@ func Run(c Config, f func()) Result {
 		Circled: res.circled,
 		Cut:     caller(res.cut),
 
+		Computed:  res.computed,
 		Variables: res.variables(),
 	}
 	if c.Steered == nil {

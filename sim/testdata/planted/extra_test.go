@@ -58,7 +58,21 @@ func TestFailsInItsFirstWorld(t *testing.T) {
 	})
 }
 
-// TestComputes has worlds of few steps, each of which takes many milliseconds.
-func TestComputes(t *testing.T) {
-	sim.Test(t, func(*sim.World) { pbkdf2.Key(sha512.New, "password", nil, 100_000, 64) })
+// The next three tests have worlds of few steps, each of which takes many milliseconds.
+func TestComputesAHash(t *testing.T) {
+	sim.Test(t, func(*sim.World) { pbkdf2.Key(sha512.New, "password", nil, 50_000, 64) })
+}
+
+func TestComputesInALoop(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		sum := 0
+		for i := range 20_000_000 {
+			sum = sum*31 + i
+		}
+		w.Log(sum)
+	})
+}
+
+func TestComputesInABuffer(t *testing.T) {
+	sim.Test(t, func(w *sim.World) { w.Log(sha512.Sum512(make([]byte, 16<<20))) })
 }

@@ -114,6 +114,11 @@ func simAllocates(size uintptr) {
 		simFatal("out of memory: one allocation of " + string(itoa(digits[:], uint64(size>>20))) +
 			" MB is more than a world may use (Config.MaxMemory)")
 	}
+	// Assembly code is not counted, but where it computes much, as for a password hash, it does so in large buffers.
+	const large, operationsPerByte = 1 << 20, 4
+	if gp := getg(); size >= large && simWorldOf(gp) != nil && simCaller(simThroughStd) == simProgram {
+		gp.simComputed += uint64(size) * operationsPerByte
+	}
 }
 
 // simMakesMap is simAllocates for a map, whose room is allocated in many small parts. Go ignores a hint

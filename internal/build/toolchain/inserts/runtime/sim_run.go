@@ -66,6 +66,8 @@ type simResult struct {
 	circled bool    // goroutines had waited for each other's locks for simCirclePatience
 	cut     uintptr // see simCircles
 
+	computed uint64
+
 	helper       string
 	unshared     []simUnshared
 	unregistered simUnshared
@@ -143,7 +145,7 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 		newg := newproc1(fv, gp, pc, false, waitReasonZero)
 		newg.bubble = b
 		newg.sim = simG{key: simMix(w.seed)}
-		newg.simWorked = false
+		newg.simWorked, newg.simComputed = false, 0
 		w.main = newg
 		w.adopt(newg)
 		newg.sim.steered = w.steer != nil
@@ -166,6 +168,7 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 		circled: w.circledFor(b.now + 1),
 		cut:     w.circle.cut,
 	}
+	res.computed = w.work.computed
 	res.unshared = w.judgeUses()
 	res.helper, res.unregistered = w.helper, w.unregistered
 }
@@ -269,7 +272,7 @@ func simUnmarked(rand uint64) (outer uint64) {
 	outer = s.apartRand
 	s.apartRand = rand
 	if s.apart == 0 {
-		s.workedBefore = getg().simWorked
+		s.workedBefore, s.computedBefore = getg().simWorked, getg().simComputed
 	}
 	s.apart++
 	simHold()
@@ -281,7 +284,7 @@ func simMarked(outer uint64) {
 	s := &getg().sim
 	s.apartRand = outer
 	if s.apart--; s.apart == 0 {
-		getg().simWorked = s.workedBefore
+		getg().simWorked, getg().simComputed = s.workedBefore, s.computedBefore
 	}
 	simRelease()
 }

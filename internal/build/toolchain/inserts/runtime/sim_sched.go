@@ -37,7 +37,7 @@ func simInherit(newg, creator *g) {
 	}
 	s := &newg.sim
 	*s = simG{}
-	newg.simWorked = false
+	newg.simWorked, newg.simComputed = false, 0
 	s.key = simChildKey(creator)
 	s.group = creator.sim.group
 	s.hosted = w.groups[s.group].hosted
@@ -218,6 +218,8 @@ func (w *simWorld) left(gp *g) {
 		w.review(gp)
 	}
 	w.progressed(gp)
+	w.work.computed += gp.simComputed
+	gp.simComputed = 0
 	if gp.sim.nheld > 0 {
 		w.list(gp)
 	}

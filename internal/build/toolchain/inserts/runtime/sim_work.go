@@ -28,6 +28,8 @@ type simWork struct {
 
 	holding simHolding
 	lost    int64 // nanoseconds that have passed while only a late goroutine could run
+
+	computed uint64 // the operations of all turns that have ended, as the compiler has them counted
 }
 
 // simUnrested is how often a goroutine may be late right after another. After that, at most a part

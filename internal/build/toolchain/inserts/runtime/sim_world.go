@@ -215,6 +215,8 @@ type simG struct {
 	nextHolder guintptr
 	mark       uint32 // search that has met the goroutine
 	nextMarked guintptr
+
+	computedBefore uint64 // g.simComputed when the stretch without marks began
 }
 
 // simTimer is what a timer keeps for its world.

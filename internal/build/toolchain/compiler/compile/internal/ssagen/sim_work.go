@@ -60,8 +60,12 @@ var simContainers = []string{"bufio", "bytes", "container/heap", "container/list
 // simCalls reports whether the function calls another one. If not, it has no scheduling point.
 func (s *state) simCalls() bool {
 	if s.simCalling == nil {
-		calls := ir.Any(s.curfn, func(n ir.Node) bool { return n.Op() == ir.OCALLFUNC || n.Op() == ir.OCALLINTER })
+		calls := simHasCalls(s.curfn)
 		s.simCalling = &calls
 	}
 	return *s.simCalling
+}
+
+func simHasCalls(n ir.Node) bool {
+	return ir.Any(n, func(n ir.Node) bool { return n.Op() == ir.OCALLFUNC || n.Op() == ir.OCALLINTER })
 }
