@@ -47,19 +47,15 @@ func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
 		}
 		met := append(slices.Clip(r.Met), e.bug)
 		if bug := k[e.bug]; bug.IsAccepted && !bug.NeedsNoFault {
-			later := k.lookPast(p, r, e)
-			if later.Outcome != nil {
-				return later
-			}
-			met = later.Met
-			if bug.needsPowerFailure() && !triedRestarts {
+			hidden := k.lookPast(p, r, e)
+			if hidden.Outcome == nil && bug.needsPowerFailure() && !triedRestarts {
 				triedRestarts = true
-				milder := k.withPlainRestarts(p, r)
-				if milder.Outcome != nil && samebug.CoversSymptom(bug.Failure, milder.Failure) {
-					milder.Met = append(met, milder.Met...)
-					return milder
-				}
+				hidden = k.afterPlainRestarts(p, r, bug, hidden.Met)
 			}
+			if hidden.Outcome != nil {
+				return hidden
+			}
+			met = hidden.Met
 		}
 		next := pool.Run(p, e.without)
 		if next == nil || next.Died {
@@ -75,7 +71,8 @@ func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
 func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
 	for range maxAccepted {
 		r.Met = append(slices.Clip(r.Met), e.bug)
-		if r.Failure.Ended != "" {
+		// Nothing follows such a failure. But beside a bug that needs no fault, its values have to be counted.
+		if r.Failure.Ended != "" && !slices.ContainsFunc(k, func(b Bug) bool { return b.NeedsNoFault }) {
 			break
 		}
 		o := pool.Run(p, e.past)
@@ -98,10 +95,10 @@ func (k Known) lookPast(p pool.Pool, r Remainder, e *explanation) Remainder {
 
 func (b Bug) needsPowerFailure() bool { return !b.Cause.Admits("kill") }
 
-// withPlainRestarts returns what is left of a world whose power failures only kill the processes. A power failure may
-// keep all data too, so a bug that needs it to lose some must not hide one that any restart shows. The remainder is
-// empty if the world has no power failure.
-func (k Known) withPlainRestarts(p pool.Pool, r Remainder) Remainder {
+// afterPlainRestarts runs a world with kills in the place of its power failures. A power failure may keep all data too,
+// so a bug that needs it to lose some must not hide one that any restart shows. Like lookPast, it returns the run that
+// is left with the symptom of the bug, or else only the bugs that were met so far.
+func (k Known) afterPlainRestarts(p pool.Pool, r Remainder, bug Bug, met []int) Remainder {
 	t := r.Task
 	t.Case, t.Withheld = r.PlainCase(), nil
 	isMilder := false
@@ -112,13 +109,18 @@ func (k Known) withPlainRestarts(p pool.Pool, r Remainder) Remainder {
 		}
 	}
 	if !isMilder {
-		return Remainder{}
+		return Remainder{Met: met}
 	}
 	o := pool.Run(p, t)
 	if o == nil {
-		return Remainder{}
+		return Remainder{Met: met}
 	}
-	return k.Subtract(p, t, o)
+	milder := k.Subtract(p, t, o)
+	if !samebug.CoversSymptom(bug.Failure, milder.Failure) {
+		return Remainder{Met: met}
+	}
+	milder.Met = append(met, milder.Met...)
+	return milder
 }
 
 // An explanation says that a known bug is behind the failure of a run.
@@ -139,6 +141,9 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		if !samebug.CoversSymptom(bug.Failure, r.Failure) || bug.Cause == nil && !bug.NeedsNoFault {
 			continue
 		}
+		if r.Exceeds(bug.File) {
+			continue
+		}
 		o := surveyed()
 		if o == nil || o.Failure == nil { // its report will say that it does not repeat
 			break
@@ -154,7 +159,7 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		if hits == nil || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
-		e := &explanation{i, waiving(r.Task, results.Waiver{Key: r.Failure.Key}), r.Task}
+		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), r.Task}
 		for _, hit := range hits {
 			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Fault.String())
 		}
@@ -214,9 +219,12 @@ func (b Bug) suffices(p pool.Pool, t pool.Task, o *pool.Outcome, after time.Dura
 	return fewer != nil && samebug.CoversSymptom(b.Failure, fewer.Failure)
 }
 
-// Exceeds reports whether the last run has the failure of a bug that needs no fault, but with a value that only its
-// faults have caused.
-func (r Remainder) Exceeds() bool { return r.Failure != nil && isLimited(r.Task, r.Failure.Key) }
+// Exceeds reports whether the last run has the failure of a file, but names a value that the file does not cover.
+func (r Remainder) Exceeds(file string) bool {
+	return r.Failure != nil && slices.ContainsFunc(r.Task.Waived, func(w results.Waiver) bool {
+		return w.Key == r.Failure.Key && w.File == file && w.IsLimited()
+	})
+}
 
 // PlainCase returns a case for the last run that lists its faults, and so needs no option to leave any out.
 func (r Remainder) PlainCase() plan.Case {

@@ -32,8 +32,9 @@ func worldsThat(fail func(sites []string) []string) pool.Serial {
 		for _, message := range fail(sites) {
 			signature, named := strings.Fields(message)[0], results.ValuesIn(message)
 			f := failing(signature)
+			f.Signature = []string{signature}
 			f.Message, f.Key, f.At = message, results.ValuesIn(signature)[0], time.Hour
-			if !slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, named) }) {
+			if !slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, named, o.Waived[f.Key]) }) {
 				o.Failure = f
 				break
 			}
@@ -171,8 +172,50 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 			if r.Failure != nil {
 				left = r.Failure.Message
 			}
-			if left != c.left || r.Exceeds() != c.exceeds {
-				t.Errorf("%q is left, and exceeds the bug: %t; want %q and %t", left, r.Exceeds(), c.left, c.exceeds)
+			if left != c.left || r.Exceeds("") != c.exceeds {
+				t.Errorf("%q is left, and exceeds the bug: %t; want %q and %t", left, r.Exceeds(""), c.left, c.exceeds)
+			}
+		})
+	}
+}
+
+func TestKnownBugCoversNoMoreValuesThanItHad(t *testing.T) {
+	faultless := Bug{Failure: failing("lost"), File: "faultless", NeedsNoFault: true, MaxValues: 2}
+	killed := lostAfter("ack")
+	killed.File, killed.MaxValues = "killed", 3
+	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
+
+	for _, c := range []struct {
+		name            string
+		usual, withKill string // the lost values
+		left            string // the message of the failure that remains
+	}{
+		{"as many as before", "a b", "a b", ""},
+		{"one value twice", "a b a", "a b a", ""},
+		{"one more without a fault", "a b c", "a b c", "lost c"},
+		{"the kill moves them", "a b", "x y z", ""},
+		{"the kill adds too many", "a b", "w x y z", "lost z"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run := worldsThat(func(sites []string) (messages []string) {
+				lost := c.usual
+				if sites != nil {
+					lost = c.withKill
+				}
+				for value := range strings.FieldsSeq(lost) {
+					messages = append(messages, "lost "+value)
+				}
+				return messages
+			})
+			known := Known{faultless, killed}
+			known[0].IsAccepted, known[0].Twins, known[1].IsAccepted = true, new(Twins), true
+			task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{kill}}}
+			r, left := known.Subtract(run, task, run(task)), ""
+			if r.Failure != nil {
+				left = r.Failure.Message
+			}
+			if exceeds := r.Exceeds("faultless"); left != c.left || exceeds != (left != "") {
+				t.Errorf("%q is left, and exceeds the bug: %t; want %q", left, exceeds, c.left)
 			}
 		})
 	}

@@ -3,6 +3,7 @@ package search
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -20,22 +21,35 @@ func waiving(t pool.Task, w results.Waiver) pool.Task {
 
 // isWaived reports whether a task goes past all failures with some key.
 func isWaived(t pool.Task, key uint64) bool {
-	return slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Key == key && w.Only == nil })
+	return slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Key == key && !w.IsLimited() })
 }
 
-// isLimited reports whether a task goes past the failures with some key only if they name certain values.
-func isLimited(t pool.Task, key uint64) bool {
-	return !isWaived(t, key) && slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Key == key })
+// waiver returns what lets a world go past a failure of the bug.
+func (b Bug) waiver(f *results.Failure) results.Waiver {
+	words := results.ValuesIn(strings.Join(f.Signature, " "))
+	return results.Waiver{Key: f.Key, MaxValues: b.MaxValues, Words: words, File: b.File}
+}
+
+// CountValues returns how many values a run has named, by the files of the bugs that it went past. If it has several
+// waivers for one failure, the earlier ones were too narrow, so the values count for the last.
+func CountValues(t pool.Task, o *pool.Outcome) map[string]int {
+	last := make(map[uint64]results.Waiver)
+	for _, w := range t.Waived {
+		last[w.Key] = w
+	}
+	counts := make(map[string]int)
+	for key, w := range last {
+		counts[w.File] = max(counts[w.File], w.Count(o.Waived[key]))
+	}
+	return counts
 }
 
 // waiverFor returns what takes a bug that needs no fault out of a failing world, if the failure may be that bug's.
 func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Waiver, ok bool) {
-	w := results.Waiver{Key: o.Failure.Key}
+	w := b.waiver(o.Failure)
 	d := o.Detail()
 	switch {
 	case isWaived(t, w.Key): // the world can't go past it
-		return w, false
-	case isLimited(t, w.Key): // it names more than the bug does
 		return w, false
 	case b.Twins == nil, len(d.Begun) == 0:
 		return w, b.suffices(p, t, o, -1)

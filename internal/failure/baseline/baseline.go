@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
@@ -50,6 +51,8 @@ type Failure struct {
 	Title string
 	// File is relative to the directory of the package, and has slashes.
 	File string
+	// MaxValues, unless it is zero, is how many values the failure may name in one world.
+	MaxValues int
 	// Comments are the user's lines above and inside the entry, each with its #.
 	Comments []string
 }
@@ -124,6 +127,14 @@ func (f *File) Files() (names []string) {
 		names = append(names, known.File)
 	}
 	return names
+}
+
+// MaxValues returns that of the known failure of a file, or zero if there is none. The baseline may be nil.
+func (f *File) MaxValues(file string) int {
+	if i := slices.Index(f.Files(), file); i >= 0 {
+		return f.Failures[i].MaxValues
+	}
+	return 0
 }
 
 // Len returns the number of known findings and failures. The file may be nil.

@@ -87,6 +87,8 @@ func TestDamagedFiles(t *testing.T) {
 		{"finding partial effect\n", "", `has "request" twice`},
 		{"works POST /trips\n", "file lost.json\n", `has no line "failure" above it`},
 		{"works POST /trips\n", "failure a write is lost\n", "has no file"},
+		{"works POST /trips\n", "values 2\n", `between the lines "failure" and "file"`},
+		{"works POST /trips\n", "failure a write is lost\nvalues 0\nfile lost.json\n", "want a positive number"},
 		{"works POST /trips\n", "missing x\n", `has no line "finding" above it`},
 	} {
 		_, err := Parse([]byte(strings.Replace(text, c.old, c.new, 1)))
@@ -144,6 +146,7 @@ func FuzzParse(f *testing.F) {
 	_, text := sample(f)
 	f.Add(text)
 	f.Add("baseline 1\nfinding \"a\\n\" # b\nrequest \" # \"\nkeep # c\n")
+	f.Add("baseline 2\nfailure lost\nvalues 2 # a\nfile lost.json\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := Parse([]byte(text))
 		if err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the latest one, which adds the words "needs", "failure" and "file". A file without them is written as
-// version 1, so that an update changes no more lines than it has to.
+// version is the latest one, which adds the words "needs", "failure", "values" and "file". A file without them is
+// written as version 1, so that an update changes no more lines than it has to.
 const version = 2
 
 // powerFailure is the value of "needs".
@@ -71,6 +71,9 @@ func (f *File) Encode() []byte {
 	for _, known := range f.Failures {
 		lines = slices.Concat(lines, []string{""}, known.Comments)
 		add("failure", known.Title)
+		if known.MaxValues > 0 {
+			add("\tvalues", strconv.Itoa(known.MaxValues))
+		}
 		add("\tfile", known.File)
 	}
 	if f.footing != nil {
@@ -151,6 +154,8 @@ func (p *parser) parseLine(line string, number int) error {
 		return fmt.Errorf("%.40q needs a value", word)
 	case word == "file":
 		return p.parseFile(value)
+	case word == "values":
+		return p.parseMaxValues(value)
 	case word != "works" && word != "finding" && word != "failure":
 		return p.parseField(word, value)
 	}
@@ -178,6 +183,16 @@ func (p *parser) parseFile(name string) error {
 	p.failure.Comments = append(p.failure.Comments, p.takeComments()...)
 	p.file.Failures = append(p.file.Failures, *p.failure)
 	p.failure = nil
+	return nil
+}
+
+func (p *parser) parseMaxValues(value string) (err error) {
+	if p.failure == nil {
+		return errors.New(`"values" has to stand between the lines "failure" and "file"`)
+	}
+	if p.failure.MaxValues, err = strconv.Atoi(value); err != nil || p.failure.MaxValues < 1 {
+		return fmt.Errorf("values is %.40q; want a positive number", value)
+	}
 	return nil
 }
 
@@ -215,7 +230,8 @@ func (p *parser) parseVersion(word, value string) error {
 
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
-	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, failure and file"
+	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, " +
+		"failure, values and file"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)

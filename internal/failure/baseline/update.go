@@ -166,3 +166,11 @@ func (f *File) AddFailure(title, file string) {
 func (f *File) DropFailure(file string) {
 	f.Failures = slices.DeleteFunc(slices.Clone(f.Failures), func(known Failure) bool { return known.File == file })
 }
+
+// SetMaxValues changes that of the known failure of a file, if it is listed.
+func (f *File) SetMaxValues(file string, count int) {
+	if i := slices.Index(f.Files(), file); i >= 0 {
+		f.Failures = slices.Clone(f.Failures)
+		f.Failures[i].MaxValues = count
+	}
+}

@@ -1,6 +1,7 @@
 package results
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,8 +20,12 @@ type Accepted struct {
 	Occurred bool `json:"occurred,omitempty"`
 	// Lifted says that somebody wants to see this kind, so it fails the world as usual.
 	Lifted bool `json:"lifted,omitempty"`
-	// Exceeded says that the file needs no fault, and that the failure names a value which only faults have caused.
+	// Exceeded says that the failure has the file's symptom, but names a value that the file does not cover.
 	Exceeded bool `json:"exceeded,omitempty"`
+	// Values is how many values the world has named in the failures that the file covers. MaxValues is how many the
+	// baseline allows, or zero for any number.
+	Values    int `json:"values,omitempty"`
+	MaxValues int `json:"max_values,omitempty"`
 	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
 	Moved *plan.Cause `json:"moved,omitempty"`
 }
@@ -48,6 +53,18 @@ type AcceptedCount struct {
 	Seed   *plan.Number `json:"seed,omitempty"`
 	Swept  bool         `json:"swept,omitempty"`
 	Lifted bool         `json:"-"`
+	// Values says how many values those worlds have named.
+	Values Range `json:"-"`
+}
+
+// A Range has the least and the greatest of some positive numbers. It is zero if there were none.
+type Range struct{ Min, Max int }
+
+func (r Range) with(n int) Range {
+	if n == 0 {
+		return r
+	}
+	return Range{min(cmp.Or(r.Min, n), n), max(r.Max, n)}
 }
 
 // AcceptedCounts are the kinds that the worlds of one test accept, in the order of their names.
@@ -64,6 +81,7 @@ func (c *AcceptedCounts) Add(o *Outcome) {
 		}
 		if a.Occurred {
 			c.Occurred(a.Name, o)
+			(*c)[i].Values = (*c)[i].Values.with(a.Values)
 		}
 	}
 }
@@ -78,4 +96,12 @@ func (c AcceptedCounts) Occurred(name string, o *Outcome) {
 			}
 		}
 	}
+}
+
+// Of returns the count of a kind. It is zero if no world accepts that kind.
+func (c AcceptedCounts) Of(name string) AcceptedCount {
+	if i := slices.IndexFunc(c, func(n AcceptedCount) bool { return n.Name == name }); i >= 0 {
+		return c[i]
+	}
+	return AcceptedCount{}
 }

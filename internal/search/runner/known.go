@@ -17,6 +17,8 @@ import (
 // AcceptFile. A world only records its failure. This runs it again without the known bug, so that it gets further.
 type withoutKnown struct {
 	Program
+	// maxValues returns how many values the failure of a file may name in one world, or zero for any number.
+	maxValues func(file string) int
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
 	// twins has what each file that needs no fault names in the twins of the latest world.
@@ -26,10 +28,15 @@ type withoutKnown struct {
 	latest     search.Remainder
 	latestCase plan.Case
 	met        []string
+	// values says how many values that world has named for each of the files.
+	values map[string]int
 }
 
-func newWithoutKnown(p Program) *withoutKnown {
-	return &withoutKnown{Program: p, moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins)}
+func newWithoutKnown(p Program, maxValues func(file string) int) *withoutKnown {
+	return &withoutKnown{
+		Program: p, maxValues: maxValues,
+		moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins),
+	}
 }
 
 func (p *withoutKnown) Run(c plan.Case, how worker.Options) *pool.Outcome {
@@ -93,8 +100,8 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 		names = append(names, name)
 		known = append(known, p.bugOf(name, file))
 	}
-	t.Case = t.Case.Clone()
-	r := known.Subtract(pool.Serial(p.runAsItIs), t, o)
+	t.Case, p.values = t.Case.Clone(), make(map[string]int)
+	r := known.Subtract(pool.Serial(p.runAndCount), t, o)
 	for _, i := range r.Met {
 		p.latest, p.latestCase = r, t.Case
 		p.met = append(p.met, names[i])
@@ -107,9 +114,18 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 
 func (p *withoutKnown) runAsItIs(t pool.Task) *pool.Outcome { return p.Program.Run(t.Case, t.Options) }
 
+func (p *withoutKnown) runAndCount(t pool.Task) *pool.Outcome {
+	o := p.runAsItIs(t)
+	for file, count := range search.CountValues(t, o) {
+		p.values[file] = max(p.values[file], count)
+	}
+	return o
+}
+
 // bugOf returns the bug of a file. What takes runs of its own is found out once, when it is first needed.
 func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 	bug := search.Bug{Failure: results.FailureIn(file), IsAccepted: true, NeedsNoFault: file.Cause == nil}
+	bug.File, bug.MaxValues = name, p.maxValues(name)
 	bug.Relocate = func() *plan.Cause {
 		if _, done := p.moved[name]; !done {
 			p.moved[name] = accept.Relocate(file, p.runAsItIs)
@@ -126,11 +142,15 @@ func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 // mark notes in an outcome which known bugs its world has had, and what has been found out about them.
 func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 	for i, a := range o.Accepted {
-		if a.IsJudged() {
-			o.Accepted[i].Occurred = slices.Contains(met, a.Name)
-			o.Accepted[i].Moved = p.moved[a.Name]
-			o.Accepted[i].Exceeded = o.Accepted[i].Occurred && p.latest.Exceeds()
+		if !a.IsJudged() {
+			continue
 		}
+		a.Occurred, a.Moved = slices.Contains(met, a.Name), p.moved[a.Name]
+		if a.Occurred {
+			a.Exceeded = p.latest.Exceeds(a.Name)
+			a.Values, a.MaxValues = p.values[a.Name], p.maxValues(a.Name)
+		}
+		o.Accepted[i] = a
 	}
 	return o
 }

@@ -42,7 +42,10 @@ type savedFailures struct {
 func (s *testSearch) runSaved() {
 	s.t.Helper()
 	saved := s.readSaved()
-	saved.passed = func(o *pool.Outcome) { s.noteKnown(search.World{Outcome: o, Source: saved}) }
+	saved.passed = func(o *pool.Outcome) {
+		s.acceptedSaved.Add(&o.Outcome)
+		s.noteKnown(search.World{Outcome: o, Source: saved})
+	}
 	for w := range (search.Sources{saved}).Worlds(pool.Serial(s.host.Run)) {
 		if s.UpdatesBaseline() && s.learnSaved(saved, w) {
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -34,6 +35,8 @@ type testSearch struct {
 	sinceSevere  time.Duration // the cost of the worlds since then
 
 	hasLearned bool // it has added a failure to the baseline; see learn
+	// acceptedSaved counts the known failures in the runs of saved files.
+	acceptedSaved results.AcceptedCounts
 
 	captured capturedVariables
 	recheck  *recheck
@@ -116,6 +119,7 @@ func (s *testSearch) run() (isDone bool) {
 
 	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
+	s.UpdateMaxValues(s.sum.Accepted, s.sum.Worlds, s.acceptedSaved)
 	isUpdated := s.finishUpdate()
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
 		s.last, unreported = *s.found[0].world, true

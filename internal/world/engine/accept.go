@@ -75,7 +75,7 @@ func (a *acceptance) waives(f *failure) bool {
 		return false
 	}
 	key, named := f.key(), f.values()
-	if !slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, named) }) {
+	if !slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, named, a.wentPast[key]) }) {
 		return false
 	}
 	if a.wentPast == nil {
@@ -259,6 +259,7 @@ func (s *acceptedSchedules) tell(t *testing.T, r *runner.Runner, all int, passed
 	if !passed {
 		return
 	}
+	r.UpdateMaxValues(s.kinds, all, nil)
 	if r.ReportAbsent(s.kinds, of); s.cut > 0 {
 		t.Fatalf("sim: %s: the search is incomplete: an accepted failure ended %d of %s while other goroutines "+
 			"were still there; report it by Errorf, so that the world goes on", t.Name(), s.cut, of)

@@ -5,6 +5,7 @@ package accept
 import (
 	"cmp"
 	"iter"
+	"slices"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/failure/migrate"
@@ -123,6 +124,11 @@ func Resembles(o *pool.Outcome) bool {
 		}
 	}
 	return false
+}
+
+// IsExceeded reports whether a world has the failure of a file, but names a value that the file does not cover.
+func IsExceeded(o *pool.Outcome, name string) bool {
+	return slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Name == name && a.Exceeded })
 }
 
 // WithoutFault returns the accepted file that needs no fault and may cover the failure of a world, or "".

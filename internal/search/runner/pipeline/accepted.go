@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
@@ -18,6 +19,7 @@ import (
 // can't always tell that by itself, as when a fault falls into the window just after an unrelated call.
 func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	at, smallest := Location{Cause: cause}, r.Smallest()
+	at.notes = tooManyValues(smallest)
 	if p.AcceptsNothing || smallest.SpoilsProcess() || cause == nil {
 		return at
 	}
@@ -29,6 +31,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
 		}
+		if accept.IsExceeded(r.First, name) {
+			continue
+		}
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
 		if samebug.Covers(known, found) && samebug.CoversSymptom(known, first) && r.trigger(cause) >= 0 {
 			return Location{Cause: cause, AcceptedBy: name}
@@ -38,6 +43,18 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		}
 	}
 	return at
+}
+
+// tooManyValues says which entries of the baseline would cover the failure of a world, if it named fewer values.
+func tooManyValues(o *pool.Outcome) (notes []string) {
+	for _, a := range o.Accepted {
+		if a.Exceeded && a.MaxValues > 0 {
+			notes = append(notes, fmt.Sprintf("The baseline knows this failure by %s, with up to %s in one world. This "+
+				"world names others, so it may have a second bug. If it has none, update the baseline.",
+				outside.Line(a.Name), source.Count(a.MaxValues, "value")))
+		}
+	}
+	return notes
 }
 
 // whyNotAccepted says how a failure differs from that of an accepted file, if they have much in common.
