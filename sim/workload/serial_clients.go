@@ -184,8 +184,7 @@ func isLoggedOut(err error) bool {
 
 // withoutRequest returns the text of an error for a reader who knows its request.
 func withoutRequest(err error) string {
-	var transport *url.Error
-	if errors.As(err, &transport) {
+	if transport, ok := errors.AsType[*url.Error](err); ok {
 		return transport.Err.Error()
 	}
 	if _, rest, ok := strings.Cut(err.Error(), ": "); ok && statusOf(err) != 0 {

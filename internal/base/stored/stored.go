@@ -74,12 +74,10 @@ func withLine(data []byte, err error) error {
 	line := func(offset int64) int {
 		return 1 + bytes.Count(data[:min(int(offset), len(data))], []byte("\n"))
 	}
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return fmt.Errorf("line %d: %w", line(syntax.Offset), err)
 	}
-	var kind *json.UnmarshalTypeError
-	if errors.As(err, &kind) {
+	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		if kind.Field == "" {
 			return fmt.Errorf("line %d: want an object, not %s", line(kind.Offset), kind.Value)
 		}

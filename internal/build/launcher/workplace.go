@@ -112,8 +112,7 @@ func askGo(dir string, into any, args ...string) error {
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir
 	out, err := cmd.Output()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return fmt.Errorf("go %s: %s", args[0], bytes.TrimSpace(exit.Stderr))
 	} else if err != nil {
 		return err

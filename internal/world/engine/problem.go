@@ -26,8 +26,7 @@ func problemIn(values ...any) trace.Problem {
 // problemsIn returns all problems that some values are or wrap. The caller is inside kernel.Unmarked.
 func problemsIn(values []any) (all []*api.Problem) {
 	for _, err := range joinedIn(values) {
-		var p *api.Problem
-		if errors.As(err, &p) {
+		if p, ok := errors.AsType[*api.Problem](err); ok {
 			all = append(all, p)
 		}
 	}
