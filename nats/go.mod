@@ -8,7 +8,7 @@ require (
 	github.com/nats-io/nats.go v1.56.0
 	github.com/nats-io/nkeys v1.0.0
 	github.com/nats-io/nuid v1.0.1
-	github.com/terrella-go/terrella v0.0.0-20270105211433-abc1a9e05951
+	github.com/terrella-go/terrella v0.0.0-20270108084958-bbf7875c3f1e
 )
 
 require (
