@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 )
 
 // JSONValues calls each with the values of a text, and the lines on which they begin. The text may
@@ -18,15 +19,15 @@ func JSONValues(r io.Reader, each func(line int, value []byte) error) error {
 	var value json.RawMessage
 	for array := 0; ; { // the line of the array that is open
 		more := decoder.More()
-		line := lines.at(decoder.InputOffset())
-		var first [1]byte
-		_, _ = decoder.Buffered().Read(first[:])
-		if !more || array == 0 && first[0] == '[' {
+		next, offset := peek(decoder)
+		line := lines.at(offset)
+		if next == 0 && lines.hasEnded && array != 0 {
+			return cutOff{array, "array"}
+		}
+		if !more || array == 0 && next == '[' {
 			switch token, err := decoder.Token(); {
-			case err == io.EOF && array == 0:
-				return nil
 			case err == io.EOF:
-				return cutOff{array, "array"}
+				return nil
 			case err != nil:
 				return fmt.Errorf("line %d: %w", line, err)
 			case token == json.Delim('['):
@@ -38,9 +39,9 @@ func JSONValues(r io.Reader, each func(line int, value []byte) error) error {
 		}
 		switch err := decoder.Decode(&value); {
 		case err == io.EOF, errors.Is(err, io.ErrUnexpectedEOF):
-			return cutOff{lines.at(decoder.InputOffset() + spaces(decoder)), "value"}
+			return cutOff{line, "value"}
 		case err != nil:
-			return fmt.Errorf("line %d: %w", lines.at(decoder.InputOffset()+spaces(decoder)), err)
+			return fmt.Errorf("line %d: %w", line, err)
 		}
 		if err := each(lines.at(decoder.InputOffset()-int64(len(value))), value); err != nil {
 			return err
@@ -48,10 +49,18 @@ func JSONValues(r io.Reader, each func(line int, value []byte) error) error {
 	}
 }
 
-// spaces returns how much white space stands before the value that a decoder could not read.
-func spaces(decoder *json.Decoder) int64 {
-	rest, _ := io.ReadAll(decoder.Buffered())
-	return int64(len(rest) - len(bytes.TrimLeft(rest, " \t\r\n")))
+// peek returns the byte that follows the white space and commas in a decoder's buffer, and its offset. The byte is
+// zero if there is none.
+func peek(decoder *json.Decoder) (next byte, offset int64) {
+	rest, one := decoder.Buffered(), make([]byte, 1)
+	for offset = decoder.InputOffset(); ; offset++ {
+		if n, _ := rest.Read(one); n == 0 {
+			return 0, offset
+		}
+		if !strings.Contains(" \t\r\n,", string(one)) {
+			return one[0], offset
+		}
+	}
 }
 
 type cutOff struct {
@@ -68,6 +77,8 @@ type lineCounter struct {
 	read int64
 	ends []int64 // of the lines from line on
 	line int
+
+	hasEnded bool
 }
 
 func (l *lineCounter) Read(p []byte) (int, error) {
@@ -81,6 +92,7 @@ func (l *lineCounter) Read(p []byte) (int, error) {
 		l.ends = append(l.ends, l.read+int64(i))
 	}
 	l.read += int64(n)
+	l.hasEnded = err == io.EOF
 	return n, err
 }
 

@@ -47,7 +47,7 @@ func TestJSONValuesNamesTheLineOfAnError(t *testing.T) {
 		"{}\n\nwords\n":      "line 3: invalid character 'w'",
 		"{}\n}\n":            "line 2: invalid character '}'",
 		"[{},\n{,}]":         "line 2: invalid character ','",
-		"[{}\n{}]":           "line 2: expected comma",
+		"[{}\n{}]":           "line 2: invalid character '{'",
 	} {
 		_, err := values(text)
 		if err == nil || !strings.Contains(err.Error(), want) {
