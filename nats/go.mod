@@ -3,10 +3,10 @@ module github.com/terrella-go/terrella/nats
 go 1.27.0
 
 require (
-	github.com/nats-io/jwt/v2 v2.10.0
+	github.com/nats-io/jwt/v2 v2.9.1
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/nats-io/nats.go v1.56.0
-	github.com/nats-io/nkeys v1.0.0
+	github.com/nats-io/nkeys v0.5.1 // nats-server does not build with v1.0.0
 	github.com/nats-io/nuid v1.0.1
 	github.com/terrella-go/terrella v0.0.0-20270108084958-bbf7875c3f1e
 )

@@ -10,7 +10,7 @@ require (
 	github.com/moby/patternmatcher v0.6.1
 	github.com/sirupsen/logrus v1.10.3
 	go.yaml.in/yaml/v4 v4.0.0
-	mvdan.cc/sh/v3 v3.15.0
+	mvdan.cc/sh/v3 v3.14.1 // v3.15.0 expands ${V%% *} otherwise than dash and bash
 )
 
 require (

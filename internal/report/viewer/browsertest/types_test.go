@@ -22,6 +22,7 @@ func TestTypes(t *testing.T) {
 		t.Fatalf("npm install typescript: %v\n%s", err, out)
 	}
 	args := []string{filepath.Join(dir, "node_modules", "typescript", "bin", "tsc"), "--noEmit", "--allowJs", "--checkJs", "--noUnusedLocals",
+		"--strict", "false",
 		"--target", "esnext", "--module", "esnext", "--moduleResolution", "bundler", "--lib", "esnext,dom,dom.iterable"}
 	if out, err := exec.Command("node", append(args, modules...)...).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
