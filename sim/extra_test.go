@@ -85,8 +85,8 @@ func TestWorldsThatComputeAreFewer(t *testing.T) {
 	run := func(env ...string) string {
 		out, _ := replayPlanted(t, env, "-test.v", "-test.short=false", "-test.run=^TestComputes")
 		summaries := seeds.FindAllString(out, -1)
-		if len(summaries) != 3 {
-			t.Fatalf("want three tests with fewer than 1000 seeds in\n%s", out)
+		if len(summaries) != 4 {
+			t.Fatalf("want four tests with fewer than 1000 seeds in\n%s", out)
 		}
 		return timing.ReplaceAllString(strings.Join(summaries, "\n"), "")
 	}

@@ -58,7 +58,7 @@ func TestFailsInItsFirstWorld(t *testing.T) {
 	})
 }
 
-// The next three tests have worlds of few steps, each of which takes many milliseconds.
+// The next four tests have worlds of few steps, each of which takes many milliseconds.
 func TestComputesAHash(t *testing.T) {
 	sim.Test(t, func(*sim.World) { pbkdf2.Key(sha512.New, "password", nil, 50_000, 64) })
 }
@@ -70,6 +70,16 @@ func TestComputesInALoop(t *testing.T) {
 			sum = sum*31 + i
 		}
 		w.Log(sum)
+	})
+}
+
+func TestComputesInAMap(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		squares := make(map[int]int)
+		for i := range 100_000 {
+			squares[i] = i * i
+		}
+		w.Log(len(squares))
 	})
 }
 

@@ -20,6 +20,9 @@ const simComputed = simWorked + 8
 // simCallOperations stands for a call itself, and for the code around it that is not counted.
 const simCallOperations = 40
 
+// simRuntimeOperations stands for a call of the runtime, which allocates or uses a map, say.
+const simRuntimeOperations = 400
+
 // simComputingStd has the trees of the standard library in which programs compute much. Others are left out, since
 // what they do depends on the garbage collector, or is mostly done for the simulator.
 var simComputingStd = []string{"compress", "crypto", "encoding", "hash", "html", "image", "math", "regexp", "text"}
@@ -98,6 +101,10 @@ func simOperations(body ir.Nodes) (count int64) {
 			return visit(n.Cond)
 		case *ir.ForStmt:
 			return false
+		case *ir.CallExpr:
+			if simRuntimeFunc(n) != "" {
+				count += simRuntimeOperations
+			}
 		case *ir.LabelStmt:
 			const afterInlinedCall = ".i"
 			return n.Label.Name != simBranchLabel && !strings.HasPrefix(n.Label.Name, afterInlinedCall)

@@ -35,13 +35,19 @@ func simFromItself(n *ir.AssignStmt) bool {
 
 // simWorkOnMap does the same where a loop walks a map, or changes one.
 func (s *state) simWorkOnMap(n *ir.CallExpr) {
-	f, ok := n.Fun.(*ir.Name)
-	if !ok || f.Sym() == nil || f.Sym().Pkg != ir.Pkgs.Runtime {
-		return
-	}
-	if name := f.Sym().Name; name == "mapIterNext" || strings.HasPrefix(name, "mapassign") || strings.HasPrefix(name, "mapdelete") {
+	name := simRuntimeFunc(n)
+	if name == "mapIterNext" || strings.HasPrefix(name, "mapassign") || strings.HasPrefix(name, "mapdelete") {
 		s.simProgress(n)
 	}
+}
+
+// simRuntimeFunc returns the name of the called function if that is the runtime's, or else "".
+func simRuntimeFunc(n *ir.CallExpr) string {
+	f, ok := n.Fun.(*ir.Name)
+	if !ok || f.Sym() == nil || f.Sym().Pkg != ir.Pkgs.Runtime {
+		return ""
+	}
+	return f.Sym().Name
 }
 
 // simProgress sets g.simWorked, if n stands in the program's code or in a container that it uses.
