@@ -69,7 +69,7 @@ func TestConfigureRefusesWhatItCannotHonour(t *testing.T) {
 		option  services.Option
 		want    string
 	}{
-		"other server": {"{image: nats}", services.Standbys(1), "it is neither PostgreSQL nor Redis"},
+		"other server": {"{image: axllent/mailpit}", services.Standbys(1), "it is neither PostgreSQL nor Redis"},
 		"replicas":     {"{image: redis, deploy: {replicas: 2}}", services.Standbys(1), "it is no single container"},
 		"invariant":    {"{image: redis}", noPairs, "has no option Invariant"},
 		"platform":     {"{image: redis}", services.Platform("patroni"), "is no platform of Redis"},
