@@ -163,7 +163,7 @@ func (r Result) String() string {
 	case r.Verdict == Illegal:
 		e := r.explanation()
 		text := e.String()
-		checkerclock.Explained(text, string(e.Class))
+		checkerclock.Explained(text, string(e.Class), r.illegalKeys())
 		return text
 	case r.summary != "":
 		return r.summary
@@ -180,6 +180,15 @@ func (r Result) String() string {
 		}
 	}
 	return strings.TrimRight(b.String(), "\n")
+}
+
+func (r Result) illegalKeys() (keys []string) {
+	for _, p := range r.Parts {
+		if p.Verdict == Illegal && p.Key != "" {
+			keys = append(keys, p.Key)
+		}
+	}
+	return keys
 }
 
 // undecided says how far the search came and what would help.

@@ -70,6 +70,7 @@ func (w *World) Accept(name, reason string) { w.engine.Accept(name, reason) }
 // test's baseline would.
 //
 // The file of any other failure that needs no fault covers its symptom where that occurs without faults too.
+// [World.Eventually] returns after such a failure, so that later checks count.
 //
 // The file's name is relative to the directory of the package. The reason is for readers, such as the
 // address of a bug report. Call AcceptFile in the test's function, before [World.Inject]. The flag

@@ -19,9 +19,9 @@ type Bug struct {
 	IsAccepted bool
 	// NeedsNoFault says that it was minimized to a world without faults.
 	NeedsNoFault bool
-	// File names an accepted bug. MaxValues, unless it is zero, is how many values it may name in one world.
-	File      string
-	MaxValues int
+	// File names an accepted bug. Limit says which values it may name in one world.
+	File  string
+	Limit results.Limit
 	// Twins, unless it is nil, limits a bug that needs no fault to the values that it names without faults.
 	Twins *Twins
 	// Relocate, unless it is nil, returns the cause as it is after the edits since the bug was saved, or nil.

@@ -33,7 +33,7 @@ func worldsThat(fail func(sites []string) []string) pool.Serial {
 			signature, named := strings.Fields(message)[0], results.ValuesIn(message)
 			f := failing(signature)
 			f.Signature = []string{signature}
-			f.Message, f.Key, f.At = message, results.ValuesIn(signature)[0], time.Hour
+			f.Message, f.Key, f.At = message, uint64(results.ValuesIn(signature)[0]), time.Hour
 			if !slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, named, o.Waived[f.Key]) }) {
 				o.Failure = f
 				break
@@ -180,9 +180,9 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 }
 
 func TestKnownBugCoversNoMoreValuesThanItHad(t *testing.T) {
-	faultless := Bug{Failure: failing("lost"), File: "faultless", NeedsNoFault: true, MaxValues: 2}
+	faultless := Bug{Failure: failing("lost"), File: "faultless", NeedsNoFault: true, Limit: results.Limit{Count: 2}}
 	killed := lostAfter("ack")
-	killed.File, killed.MaxValues = "killed", 3
+	killed.File, killed.Limit.Count = "killed", 3
 	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
 
 	for _, c := range []struct {

@@ -27,21 +27,21 @@ func isWaived(t pool.Task, key uint64) bool {
 // waiver returns what lets a world go past a failure of the bug.
 func (b Bug) waiver(f *results.Failure) results.Waiver {
 	words := results.ValuesIn(strings.Join(f.Signature, " "))
-	return results.Waiver{Key: f.Key, MaxValues: b.MaxValues, Words: words, File: b.File}
+	return results.Waiver{Key: f.Key, Limit: b.Limit, Words: words, File: b.File, GoesOn: b.IsAccepted && b.NeedsNoFault}
 }
 
-// CountValues returns how many values a run has named, by the files of the bugs that it went past. If it has several
-// waivers for one failure, the earlier ones were too narrow, so the values count for the last.
-func CountValues(t pool.Task, o *pool.Outcome) map[string]int {
+// ValuesByFile returns what a run has named, by the files of the bugs that it went past. If it has several waivers for
+// one failure, the earlier ones were too narrow, so the values count for the last.
+func ValuesByFile(t pool.Task, o *pool.Outcome) map[string]results.Values {
 	last := make(map[uint64]results.Waiver)
 	for _, w := range t.Waived {
 		last[w.Key] = w
 	}
-	counts := make(map[string]int)
+	byFile := make(map[string]results.Values)
 	for key, w := range last {
-		counts[w.File] = max(counts[w.File], w.Count(o.Waived[key]))
+		byFile[w.File] = byFile[w.File].With(o.Waived[key].Without(w.Words))
 	}
-	return counts
+	return byFile
 }
 
 // waiverFor returns what takes a bug that needs no fault out of a failing world, if the failure may be that bug's.

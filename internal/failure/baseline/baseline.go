@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
@@ -51,8 +52,8 @@ type Failure struct {
 	Title string
 	// File is relative to the directory of the package, and has slashes.
 	File string
-	// MaxValues, unless it is zero, is how many values the failure may name in one world.
-	MaxValues int
+	// Limit says which values the failure may name in one world.
+	Limit results.Limit
 	// Comments are the user's lines above and inside the entry, each with its #.
 	Comments []string
 }
@@ -129,12 +130,12 @@ func (f *File) Files() (names []string) {
 	return names
 }
 
-// MaxValues returns that of the known failure of a file, or zero if there is none. The baseline may be nil.
-func (f *File) MaxValues(file string) int {
+// LimitOf returns the limit of the known failure of a file. The baseline may be nil.
+func (f *File) LimitOf(file string) results.Limit {
 	if i := slices.Index(f.Files(), file); i >= 0 {
-		return f.Failures[i].MaxValues
+		return f.Failures[i].Limit
 	}
-	return 0
+	return results.Limit{}
 }
 
 // Len returns the number of known findings and failures. The file may be nil.

@@ -11,15 +11,18 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the latest one, which adds the words "needs", "failure", "values" and "file". A file without them is
-// written as version 1, so that an update changes no more lines than it has to.
+// version is the latest one, which adds the words "needs", "failure", "values", "among" and "file". A file without
+// them is written as version 1, so that an update changes no more lines than it has to.
 const version = 2
 
 // powerFailure is the value of "needs".
 const powerFailure = "power failure"
+
+const digestsPerLine = 12
 
 // newHeading begins a new file.
 var newHeading = []string{
@@ -71,8 +74,11 @@ func (f *File) Encode() []byte {
 	for _, known := range f.Failures {
 		lines = slices.Concat(lines, []string{""}, known.Comments)
 		add("failure", known.Title)
-		if known.MaxValues > 0 {
-			add("\tvalues", strconv.Itoa(known.MaxValues))
+		if known.Limit.Count > 0 {
+			add("\tvalues", strconv.Itoa(known.Limit.Count))
+		}
+		for digests := range slices.Chunk(known.Limit.Among, digestsPerLine) {
+			add("\tamong", strings.Trim(fmt.Sprintf("%08x", digests), "[]"))
 		}
 		add("\tfile", known.File)
 	}
@@ -154,8 +160,8 @@ func (p *parser) parseLine(line string, number int) error {
 		return fmt.Errorf("%.40q needs a value", word)
 	case word == "file":
 		return p.parseFile(value)
-	case word == "values":
-		return p.parseMaxValues(value)
+	case word == "values", word == "among":
+		return p.parseLimit(word, value)
 	case word != "works" && word != "finding" && word != "failure":
 		return p.parseField(word, value)
 	}
@@ -186,13 +192,26 @@ func (p *parser) parseFile(name string) error {
 	return nil
 }
 
-func (p *parser) parseMaxValues(value string) (err error) {
+func (p *parser) parseLimit(word, value string) (err error) {
 	if p.failure == nil {
-		return errors.New(`"values" has to stand between the lines "failure" and "file"`)
+		return fmt.Errorf(`%q has to stand between the lines "failure" and "file"`, word)
 	}
-	if p.failure.MaxValues, err = strconv.Atoi(value); err != nil || p.failure.MaxValues < 1 {
-		return fmt.Errorf("values is %.40q; want a positive number", value)
+	limit := &p.failure.Limit
+	if word == "values" {
+		if limit.Count, err = strconv.Atoi(value); err != nil || limit.Count < 1 {
+			return fmt.Errorf("values is %.40q; want a positive number", value)
+		}
+		return nil
 	}
+	var digests results.Values
+	for text := range strings.FieldsSeq(value) {
+		digest, err := strconv.ParseUint(text, 16, 32)
+		if err != nil {
+			return fmt.Errorf("among has %.40q; want digests of eight hexadecimal digits", text)
+		}
+		digests = append(digests, uint32(digest))
+	}
+	limit.Among = limit.Among.With(digests)
 	return nil
 }
 
@@ -231,7 +250,7 @@ func (p *parser) parseVersion(word, value string) error {
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
 	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, " +
-		"failure, values and file"
+		"failure, values, among and file"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)

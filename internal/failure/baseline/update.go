@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
@@ -167,10 +168,10 @@ func (f *File) DropFailure(file string) {
 	f.Failures = slices.DeleteFunc(slices.Clone(f.Failures), func(known Failure) bool { return known.File == file })
 }
 
-// SetMaxValues changes that of the known failure of a file, if it is listed.
-func (f *File) SetMaxValues(file string, count int) {
+// SetLimit changes the limit of the known failure of a file, if it is listed.
+func (f *File) SetLimit(file string, limit results.Limit) {
 	if i := slices.Index(f.Files(), file); i >= 0 {
 		f.Failures = slices.Clone(f.Failures)
-		f.Failures[i].MaxValues = count
+		f.Failures[i].Limit = limit
 	}
 }

@@ -1,7 +1,6 @@
 package results
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -22,10 +21,10 @@ type Accepted struct {
 	Lifted bool `json:"lifted,omitempty"`
 	// Exceeded says that the failure has the file's symptom, but names a value that the file does not cover.
 	Exceeded bool `json:"exceeded,omitempty"`
-	// Values is how many values the world has named in the failures that the file covers. MaxValues is how many the
-	// baseline allows, or zero for any number.
-	Values    int `json:"values,omitempty"`
-	MaxValues int `json:"max_values,omitempty"`
+	// Values is what the world has named in the failures that the file covers.
+	Values Values `json:"values,omitempty"`
+	// IsLimited says that the baseline limits those values.
+	IsLimited bool `json:"limited,omitempty"`
 	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
 	Moved *plan.Cause `json:"moved,omitempty"`
 }
@@ -53,18 +52,8 @@ type AcceptedCount struct {
 	Seed   *plan.Number `json:"seed,omitempty"`
 	Swept  bool         `json:"swept,omitempty"`
 	Lifted bool         `json:"-"`
-	// Values says how many values those worlds have named.
-	Values Range `json:"-"`
-}
-
-// A Range has the least and the greatest of some positive numbers. It is zero if there were none.
-type Range struct{ Min, Max int }
-
-func (r Range) with(n int) Range {
-	if n == 0 {
-		return r
-	}
-	return Range{min(cmp.Or(r.Min, n), n), max(r.Max, n)}
+	// Values says what those worlds have named.
+	Values Tally `json:"-"`
 }
 
 // AcceptedCounts are the kinds that the worlds of one test accept, in the order of their names.
@@ -81,7 +70,7 @@ func (c *AcceptedCounts) Add(o *Outcome) {
 		}
 		if a.Occurred {
 			c.Occurred(a.Name, o)
-			(*c)[i].Values = (*c)[i].Values.with(a.Values)
+			(*c)[i].Values.Add(a.Values)
 		}
 	}
 }

@@ -13,12 +13,38 @@ type Waiver struct {
 	Key uint64 `json:"key"`
 	// Only, unless it is empty, limits the waiver to the failures that name no other values.
 	Only Values `json:"only,omitempty"`
-	// MaxValues, unless it is zero, is how many values these failures may name in one world.
-	MaxValues int `json:"max_values,omitempty"`
+	// Limit is that of the baseline.
+	Limit Limit `json:"limit,omitzero"`
 	// Words are those of the signature, which don't count as values.
 	Words Values `json:"words,omitempty"`
 	// File names the known failure that the waiver is for, if there is one.
 	File string `json:"file,omitempty"`
+	// GoesOn says that the world even goes past a failed Eventually, since no world is free of that failure.
+	GoesOn bool `json:"goes_on,omitempty"`
+}
+
+// A Limit says which values a known failure may name in one world. The zero Limit allows all.
+type Limit struct {
+	// Count, unless it is zero, is how many there may be.
+	Count int `json:"count,omitempty"`
+	// Among, unless it is empty, has all that there may be.
+	Among Values `json:"among,omitempty"`
+}
+
+func (l Limit) IsZero() bool { return l.Count == 0 && len(l.Among) == 0 }
+
+// Includes reports whether the limit allows all that another one does, as far as the two can be compared.
+func (l Limit) Includes(other Limit) bool {
+	allowsCount := l.Count == 0 || other.Count > 0 && other.Count <= l.Count
+	allowsValues := len(l.Among) == 0 || len(other.Among) > 0 && l.Among.Includes(other.Among)
+	return allowsCount && allowsValues
+}
+
+func (l Limit) allows(values Values) bool {
+	if l.Count > 0 && len(values) > l.Count {
+		return false
+	}
+	return len(l.Among) == 0 || l.Among.Includes(values)
 }
 
 // Covers reports whether the waiver is for a failure with some key and values. Earlier is what the failures with that
@@ -30,25 +56,22 @@ func (w Waiver) Covers(key uint64, named, earlier Values) bool {
 	case len(w.Only) > 0 && !w.Only.Includes(named):
 		return false
 	}
-	return w.MaxValues == 0 || w.Count(earlier.With(named)) <= w.MaxValues
+	return w.Limit.allows(earlier.With(named).Without(w.Words))
 }
 
 // IsLimited reports whether a world can still fail with the waiver's key.
-func (w Waiver) IsLimited() bool { return len(w.Only) > 0 || w.MaxValues > 0 }
-
-// Count returns how many values there are among what some failures name.
-func (w Waiver) Count(named Values) int { return len(named.With(w.Words)) - len(w.Words) }
+func (w Waiver) IsLimited() bool { return len(w.Only) > 0 || !w.Limit.IsZero() }
 
 // Values is the set of what failures name. It holds sorted digests, since a value may be a secret.
-type Values []uint64
+type Values []uint32
 
-// ValuesOf returns the set of some texts.
+// ValuesOf returns the set of some texts. Baselines store these digests, so they must not change.
 func ValuesOf(texts []string) Values {
 	var digests Values
 	for _, text := range texts {
-		sum := fnv.New64a()
+		sum := fnv.New32a()
 		sum.Write([]byte(text))
-		digests = append(digests, sum.Sum64())
+		digests = append(digests, sum.Sum32())
 	}
 	return digests.With(nil)
 }
@@ -67,10 +90,15 @@ func (v Values) With(others Values) Values {
 	return slices.Compact(all)
 }
 
+// Without returns the values that another set lacks.
+func (v Values) Without(others Values) Values { return slices.DeleteFunc(slices.Clone(v), others.has) }
+
 // Includes reports whether the set has all values of another.
 func (v Values) Includes(others Values) bool {
-	return !slices.ContainsFunc(others, func(value uint64) bool {
-		_, found := slices.BinarySearch(v, value)
-		return !found
-	})
+	return !slices.ContainsFunc(others, func(value uint32) bool { return !v.has(value) })
+}
+
+func (v Values) has(value uint32) bool {
+	_, found := slices.BinarySearch(v, value)
+	return found
 }

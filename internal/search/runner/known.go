@@ -17,8 +17,8 @@ import (
 // AcceptFile. A world only records its failure. This runs it again without the known bug, so that it gets further.
 type withoutKnown struct {
 	Program
-	// maxValues returns how many values the failure of a file may name in one world, or zero for any number.
-	maxValues func(file string) int
+	// limitOf returns which values the failure of a file may name in one world.
+	limitOf func(file string) results.Limit
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
 	// twins has what each file that needs no fault names in the twins of the latest world.
@@ -28,13 +28,13 @@ type withoutKnown struct {
 	latest     search.Remainder
 	latestCase plan.Case
 	met        []string
-	// values says how many values that world has named for each of the files.
-	values map[string]int
+	// values has what that world has named for each of the files, in the run that has named most.
+	values map[string]results.Values
 }
 
-func newWithoutKnown(p Program, maxValues func(file string) int) *withoutKnown {
+func newWithoutKnown(p Program, limitOf func(file string) results.Limit) *withoutKnown {
 	return &withoutKnown{
-		Program: p, maxValues: maxValues,
+		Program: p, limitOf: limitOf,
 		moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins),
 	}
 }
@@ -100,8 +100,8 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 		names = append(names, name)
 		known = append(known, p.bugOf(name, file))
 	}
-	t.Case, p.values = t.Case.Clone(), make(map[string]int)
-	r := known.Subtract(pool.Serial(p.runAndCount), t, o)
+	t.Case, p.values = t.Case.Clone(), make(map[string]results.Values)
+	r := known.Subtract(pool.Serial(p.runAndNoteValues), t, o)
 	for _, i := range r.Met {
 		p.latest, p.latestCase = r, t.Case
 		p.met = append(p.met, names[i])
@@ -114,10 +114,12 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 
 func (p *withoutKnown) runAsItIs(t pool.Task) *pool.Outcome { return p.Program.Run(t.Case, t.Options) }
 
-func (p *withoutKnown) runAndCount(t pool.Task) *pool.Outcome {
+func (p *withoutKnown) runAndNoteValues(t pool.Task) *pool.Outcome {
 	o := p.runAsItIs(t)
-	for file, count := range search.CountValues(t, o) {
-		p.values[file] = max(p.values[file], count)
+	for file, values := range search.ValuesByFile(t, o) {
+		if len(values) > len(p.values[file]) {
+			p.values[file] = values
+		}
 	}
 	return o
 }
@@ -125,7 +127,7 @@ func (p *withoutKnown) runAndCount(t pool.Task) *pool.Outcome {
 // bugOf returns the bug of a file. What takes runs of its own is found out once, when it is first needed.
 func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 	bug := search.Bug{Failure: results.FailureIn(file), IsAccepted: true, NeedsNoFault: file.Cause == nil}
-	bug.File, bug.MaxValues = name, p.maxValues(name)
+	bug.File, bug.Limit = name, p.limitOf(name)
 	bug.Relocate = func() *plan.Cause {
 		if _, done := p.moved[name]; !done {
 			p.moved[name] = accept.Relocate(file, p.runAsItIs)
@@ -148,7 +150,7 @@ func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 		a.Occurred, a.Moved = slices.Contains(met, a.Name), p.moved[a.Name]
 		if a.Occurred {
 			a.Exceeded = p.latest.Exceeds(a.Name)
-			a.Values, a.MaxValues = p.values[a.Name], p.maxValues(a.Name)
+			a.Values, a.IsLimited = p.values[a.Name], !p.limitOf(a.Name).IsZero()
 		}
 		o.Accepted[i] = a
 	}

@@ -57,7 +57,7 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	}
 	r.cores = max(cmp.Or(c.Parallel, runtime.GOMAXPROCS(0)), 1)
 	r.test.Deadline, _ = t.Deadline()
-	r.host = &host{console: r.console, program: newWithoutKnown(p, r.maxValues), test: r.test, command: r.command}
+	r.host = &host{console: r.console, program: newWithoutKnown(p, r.limitOf), test: r.test, command: r.command}
 	r.host.fresh, r.host.cold = c.Fresh, c.Fresh || c.Cold
 	r.host.branches = r.newBranches()
 	t.Cleanup(r.host.closeSnapshots)

@@ -119,7 +119,7 @@ func (s *testSearch) run() (isDone bool) {
 
 	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
-	s.UpdateMaxValues(s.sum.Accepted, s.sum.Worlds, s.acceptedSaved)
+	s.UpdateLimits(Sightings{Worlds: s.sum.Worlds, Met: s.sum.Accepted, Saved: s.acceptedSaved})
 	isUpdated := s.finishUpdate()
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
 		s.last, unreported = *s.found[0].world, true

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/baseline"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
@@ -14,42 +13,50 @@ import (
 )
 
 // A bug that needs no fault can't be taken out of a world, so no run of today's program tells it from a second bug
-// with the same symptom. Only the past does. So an update of the baseline notes how many values such a failure names
-// in one world, and later worlds may name no more.
+// with the same symptom. Only the past does. So an update of the baseline notes which values such a failure names, and
+// how many in one world. Later worlds have to keep to that.
 
-// enoughWorlds is how many have to show a failure, before an update allows it fewer values than it did.
-const enoughWorlds = 16
-
-func (r *Runner) maxValues(file string) int {
-	if r.UpdatesBaseline() {
-		return 0
-	}
-	return r.baseline.MaxValues(file)
+// Sightings says how the worlds of a search have met the known failures.
+type Sightings struct {
+	Worlds int
+	// IsExhaustive says that there are no other worlds.
+	IsExhaustive bool
+	// Met counts the failures in those worlds, and Saved those in the runs of the test's saved files.
+	Met, Saved results.AcceptedCounts
 }
 
-// UpdateMaxValues writes to the baseline how many values its failures may name, if that is being updated. Met has the
-// counts of a search with so many worlds, and saved has those of the test's saved failures.
-func (r *Runner) UpdateMaxValues(met results.AcceptedCounts, worlds int, saved results.AcceptedCounts) {
+const (
+	// enoughWorlds is how many have to show a failure, before an update trusts what they have not named.
+	enoughWorlds = 16
+	// usualValue is how many worlds have to name each value. If one is rarer, others may not have shown yet.
+	usualValue = 3
+)
+
+func (r *Runner) limitOf(file string) results.Limit {
+	if r.UpdatesBaseline() {
+		return results.Limit{}
+	}
+	return r.baseline.LimitOf(file)
+}
+
+// UpdateLimits writes to the baseline which values its failures may name, if it is being updated.
+func (r *Runner) UpdateLimits(s Sightings) {
 	r.t.Helper()
 	if !r.UpdatesBaseline() {
 		return
 	}
 	for _, file := range r.baseline.Files() {
-		was, now := r.baseline.MaxValues(file), 0
+		was, now := r.baseline.LimitOf(file), results.Limit{}
 		if faultless := r.faultlessLike(file); faultless != "" {
-			most := max(met.Of(file).Values.Max, saved.Of(file).Values.Max)
-			now = withMargin(most, met.Of(faultless), worlds)
-			if met.Of(faultless).Worlds < enoughWorlds {
-				now = max(now, was)
-			}
+			now = results.Limit{Count: s.count(file, faultless, was.Count), Among: s.among(file, was.Among)}
 		}
-		if now == was {
+		if now.Count == was.Count && slices.Equal(now.Among, was.Among) {
 			continue
 		}
-		r.changeBaseline(func(b *baseline.File) { b.SetMaxValues(file, now) })
-		if was > 0 && now > was { // it may have taken in a second bug
-			r.Warn(fmt.Sprintf("changed in %s: %s now covers up to %s instead of %d",
-				filepath.ToSlash(r.baselineName()), outside.Line(file), source.Count(now, "value"), was))
+		r.changeBaseline(func(b *baseline.File) { b.SetLimit(file, now) })
+		if !was.Includes(now) { // it may have taken in a second bug
+			r.Warn(fmt.Sprintf("changed in %s: %s now covers more values",
+				filepath.ToSlash(r.baselineName()), outside.Line(file)))
 		}
 	}
 }
@@ -69,12 +76,37 @@ func (r *Runner) faultlessLike(file string) string {
 	return files[i]
 }
 
-// withMargin returns a limit for a bug that has named so many values at most. Other seeds may give more, so it adds as
-// much as the number has varied.
-func withMargin(most int, bug results.AcceptedCount, worlds int) int {
-	least := min(bug.Values.Min, most)
-	if bug.Worlds <= worlds/2 { // it is a matter of chance, and may strike twice
-		least = 0
+// count returns how many values the failure of a file may name. Other seeds may give more than these worlds did, so it
+// adds as much as the number has varied.
+func (s Sightings) count(file, faultless string, was int) int {
+	most := max(s.Met.Of(file).Values.Most, s.Saved.Of(file).Values.Most)
+	if s.IsExhaustive {
+		return most
 	}
-	return most + (most - least)
+	usual := s.Met.Of(faultless).Values
+	fewest := min(usual.Fewest, most)
+	if usual.Worlds <= s.Worlds/2 { // it is a matter of chance, and may strike twice
+		fewest = 0
+	}
+	count := most + (most - fewest)
+	if usual.Worlds < enoughWorlds {
+		return max(count, was)
+	}
+	return count
+}
+
+// among returns all values that the failure of a file may name, or nil if further worlds are likely to name others.
+func (s Sightings) among(file string, was results.Values) results.Values {
+	met := s.Met.Of(file).Values
+	values, rarest := met.All()
+	saved, _ := s.Saved.Of(file).Values.All()
+	switch {
+	case s.IsExhaustive:
+		return values
+	case met.Worlds >= enoughWorlds && rarest >= usualValue:
+		return values.With(saved)
+	case was != nil && was.Includes(values): // these worlds say nothing against it
+		return was.With(saved)
+	}
+	return nil
 }

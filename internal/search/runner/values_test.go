@@ -1,25 +1,44 @@
 package runner
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/failure/results"
 )
 
-func TestMarginGrowsWithChance(t *testing.T) {
-	const worlds = 100
+func TestLimitsFollowWhatTheWorldsHaveNamed(t *testing.T) {
+	set := func(text string) results.Values { return results.ValuesOf(strings.Fields(text)) }
 	for _, c := range []struct {
-		name                       string
-		failing, least, most, want int
+		name         string
+		worlds       map[string]int // by the values that they name
+		isExhaustive bool
+		was          string
+		count        int
+		among        string
 	}{
-		{"each world has the same number", 100, 3, 3, 3},
-		{"the number varies", 100, 2, 4, 6},
-		{"few worlds fail", 10, 1, 1, 2},
-		{"the failure names no value", 100, 0, 0, 0},
+		{name: "always the same", worlds: map[string]int{"a b": 20}, count: 2, among: "a b"},
+		{name: "some of the same", worlds: map[string]int{"a b": 10, "a": 10}, count: 3, among: "a b"},
+		{name: "a rare value", worlds: map[string]int{"a": 20, "b": 1}, count: 1},
+		{name: "few worlds fail", worlds: map[string]int{"a": 20, "": 80}, count: 2, among: "a"},
+		{name: "few worlds", worlds: map[string]int{"a": 4}, count: 1},
+		{name: "few worlds agree with the last update", worlds: map[string]int{"a": 4}, was: "a b", count: 1, among: "a b"},
+		{name: "a bug has been fixed", worlds: map[string]int{"a": 20}, was: "a b", count: 1, among: "a"},
+		{name: "all schedules", worlds: map[string]int{"a b": 1, "c": 1, "": 9}, isExhaustive: true, count: 2, among: "a b c"},
+		{name: "no values", worlds: map[string]int{"": 20}},
 	} {
-		bug := results.AcceptedCount{Worlds: c.failing, Values: results.Range{Min: c.least, Max: c.most}}
-		if got := withMargin(c.most, bug, worlds); got != c.want {
-			t.Errorf("if %s, the limit is %d; want %d", c.name, got, c.want)
+		s := Sightings{IsExhaustive: c.isExhaustive}
+		for values, worlds := range c.worlds {
+			known := results.Accepted{Name: "known", Occurred: true, Values: set(values)}
+			for range worlds {
+				s.Worlds++
+				s.Met.Add(&results.Outcome{Accepted: []results.Accepted{known}})
+			}
+		}
+		count, among := s.count("known", "known", 0), s.among("known", set(c.was))
+		if count != c.count || !slices.Equal(among, set(c.among)) {
+			t.Errorf("%s: the limit is %d among %x; want %d among %x", c.name, count, among, c.count, set(c.among))
 		}
 	}
 }

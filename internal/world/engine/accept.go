@@ -75,9 +75,11 @@ func (a *acceptance) waives(f *failure) bool {
 		return false
 	}
 	key, named := f.key(), f.values()
-	if !slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, named, a.wentPast[key]) }) {
+	if !a.isWaived(key, named, a.wentPast[key]) {
+		a.noteUncovered(f, key)
 		return false
 	}
+	f.goesOn = slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Key == key && w.GoesOn })
 	if a.wentPast == nil {
 		a.wentPast = make(map[uint64]results.Values)
 	}
@@ -85,6 +87,25 @@ func (a *acceptance) waives(f *failure) bool {
 		a.wentPast[key] = a.wentPast[key].With(named)
 	}
 	return true
+}
+
+func (a *acceptance) isWaived(key uint64, named, earlier results.Values) bool {
+	return slices.ContainsFunc(a.waived, func(w results.Waiver) bool { return w.Covers(key, named, earlier) })
+}
+
+// noteUncovered adds to a failure's message the values that set it apart from a known one. A message shows only the
+// first value, which may be that of the known bug.
+func (a *acceptance) noteUncovered(f *failure, key uint64) {
+	const most = 8
+	if !a.isWaived(key, nil, nil) {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(f.named), func(value string) bool {
+		return a.isWaived(key, results.ValuesOf([]string{value}), nil)
+	})
+	if len(others) > 0 {
+		f.Message += "\nNo known failure covers " + strings.Join(others[:min(len(others), most)], ", ")
+	}
 }
 
 func (a *acceptance) takeByName(f *failure) bool {
@@ -259,7 +280,7 @@ func (s *acceptedSchedules) tell(t *testing.T, r *runner.Runner, all int, passed
 	if !passed {
 		return
 	}
-	r.UpdateMaxValues(s.kinds, all, nil)
+	r.UpdateLimits(runner.Sightings{Worlds: all, IsExhaustive: true, Met: s.kinds})
 	if r.ReportAbsent(s.kinds, of); s.cut > 0 {
 		t.Fatalf("sim: %s: the search is incomplete: an accepted failure ended %d of %s while other goroutines "+
 			"were still there; report it by Errorf, so that the world goes on", t.Name(), s.cut, of)

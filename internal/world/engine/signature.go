@@ -20,15 +20,18 @@ import (
 // are data, such as the values of Lost or the history that a checker has rejected. So it works out
 // the signature by which package samebug compares failures.
 
-// An explanation is the text of a checker's result, with the class of its anomaly.
-type explanation struct{ text, class string }
+// An explanation is the text of a checker's result, with the class of its anomaly and the keys that are illegal.
+type explanation struct {
+	text, class string
+	keys        []string
+}
 
 func init() {
-	checkerclock.Explained = func(text, class string) {
+	checkerclock.Explained = func(text, class string, keys []string) {
 		if w := current(); w != nil {
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			w.explained = explanation{text, class}
+			w.explained = explanation{text, class, keys}
 		}
 	}
 }
@@ -42,6 +45,9 @@ func (w *World) noteGist(f *failure) {
 		f.gist = f.Message
 		if e.text != "" && strings.Contains(f.gist, e.text) {
 			f.gist = "the history is illegal\n" + strings.ReplaceAll(f.gist, e.text, e.class)
+			for _, key := range e.keys {
+				f.named = append(f.named, "key "+key)
+			}
 		}
 		for _, p := range problemsIn(f.args) {
 			f.gist = strings.ReplaceAll(f.gist, p.Error(), "# is "+string(p.Wrong))

@@ -50,8 +50,8 @@ func waits(all []trace.Goroutine) string {
 }
 
 // failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung
-// for at least half of that time, the failure is one of stuck work.
-func (w *World) failToCome(name, message string, err error, within time.Duration, at plan.Site) {
+// for at least half of that time, the failure is one of stuck work. It reports whether the world may go on.
+func (w *World) failToCome(name, message string, err error, within time.Duration, at plan.Site) (goesOn bool) {
 	f := &failure{
 		Failure: results.Failure{Property: name, Message: unlabelled(message), Site: at},
 		args:    []any{err},
@@ -61,7 +61,7 @@ func (w *World) failToCome(name, message string, err error, within time.Duration
 		f.stack, f.Stuck = []byte(waits(all)), w.hangs(all, within)
 	})
 	w.failWith(f)
-	w.endAtFailure()
+	return f.goesOn
 }
 
 // hangs reports whether a goroutine of a node has hung for certain, for at least half of the time that the test has waited.

@@ -313,6 +313,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			}
 			w.failToCome(name, fmt.Sprintf("did not come true within %v, "+
 				"and its function had still not returned after another %[1]v", within), nil, within, at)
+			w.endAtFailure()
 		})
 	})
 	defer kernel.Unmarked(0, func() { blocked.Stop() })
@@ -325,7 +326,10 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			return
 		}
 		if waited() >= patience {
-			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), err, patience, at)
+			if !w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), err, patience, at) {
+				w.endAtFailure()
+			}
+			return
 		}
 		_, outage, _ := w.databases.downtime()
 		kernel.Sleep(max(pause, min(outage, time.Second)))
@@ -446,6 +450,7 @@ type failure struct {
 	gist     string   // the message without its data
 	named    []string // the values in that data
 	file     string   // of the site, if the signature needs its line
+	goesOn   bool     // see results.Waiver.GoesOn
 	problem  trace.Problem
 	stack    []byte // of a panic
 	asserted place.Assertion

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
@@ -19,7 +18,7 @@ import (
 // can't always tell that by itself, as when a fault falls into the window just after an unrelated call.
 func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	at, smallest := Location{Cause: cause}, r.Smallest()
-	at.notes = tooManyValues(smallest)
+	at.notes = beyondLimits(smallest)
 	if p.AcceptsNothing || smallest.SpoilsProcess() || cause == nil {
 		return at
 	}
@@ -45,13 +44,13 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	return at
 }
 
-// tooManyValues says which entries of the baseline would cover the failure of a world, if it named fewer values.
-func tooManyValues(o *pool.Outcome) (notes []string) {
+// beyondLimits names the entries of the baseline that would cover the failure of a world, but for its values.
+func beyondLimits(o *pool.Outcome) (notes []string) {
 	for _, a := range o.Accepted {
-		if a.Exceeded && a.MaxValues > 0 {
-			notes = append(notes, fmt.Sprintf("The baseline knows this failure by %s, with up to %s in one world. This "+
-				"world names others, so it may have a second bug. If it has none, update the baseline.",
-				outside.Line(a.Name), source.Count(a.MaxValues, "value")))
+		if a.Exceeded && a.IsLimited {
+			notes = append(notes, fmt.Sprintf("The baseline lists %s, which has this symptom.\n"+
+				"But this world names more or other values, so it may have a second bug. If not, update the baseline.",
+				outside.Line(a.Name)))
 		}
 	}
 	return notes

@@ -97,7 +97,7 @@ func (v *investigation) minimize(r Result) Reduction {
 		m.hasCalls = len(m.first.outcome.Detail().Calls) > 0
 	}
 	smaller := m.shrink(start)
-	if m.unaccepts && smaller.outcome != nil && len(smaller.outcome.Detail().Begun) == 0 {
+	if m.unaccepts && smaller.outcome != nil && m.isKnownWithoutFault(smaller.outcome, faultless) {
 		return Reduction{acceptedBy: faultless}
 	}
 	if !r.Brief {
@@ -108,6 +108,19 @@ func (v *investigation) minimize(r Result) Reduction {
 		smaller = m.shrink(start)
 	}
 	return v.confirmSmaller(r, smaller)
+}
+
+// isKnownWithoutFault reports whether a minimized failure is that of a file which needs no fault. It may have kept a
+// fault that only provides the luck.
+func (m *minimizer) isKnownWithoutFault(smaller *pool.Outcome, file string) bool {
+	if len(smaller.Detail().Begun) == 0 {
+		return true
+	}
+	c := smaller.Case
+	c.Haste = plan.Haste{}
+	o := m.Host.Run(pool.Task{Case: c})
+	isMet := func(a results.Accepted) bool { return a.Name == file && a.Occurred }
+	return o.Failure == nil && slices.ContainsFunc(o.Accepted, isMet)
 }
 
 // shrink runs one search.

@@ -61,6 +61,7 @@ var Operations func(history any) any
 // simulator replaces it in an init function. It must not be a scheduling point.
 var Quoted = func(operations any) {}
 
-// Explained is told the text of an illegal result, and the class of its anomaly, by which the simulator
-// compares failures. The simulator replaces it in an init function. It must not be a scheduling point.
-var Explained = func(text, class string) {}
+// Explained is told the text of an illegal result, the class of its anomaly and all keys that were found illegal, by
+// which the simulator compares failures. The simulator replaces it in an init function. It must not be a scheduling
+// point.
+var Explained = func(text, class string, keys []string) {}
