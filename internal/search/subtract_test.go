@@ -149,11 +149,11 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 		{"another check fails first", always([]string{"late", "lost bob"}), lost("alice"), "lost alice", true},
 		{"another schedule adds it too", fromLuck(9, lost("bob"), lost("alice")), lost("bob", "alice"), "", false},
 		{"no schedule adds it", fromLuck(9, lost("bob"), lost("carol")), lost("carol", "alice"), "lost alice", true},
-		{"each schedule has other values", varying, lost("alice"), "", false},
+		{"each schedule has other values", varying, lost("alice"), "lost alice", true},
 		{"every other schedule passes", everyOther(0), lost("bob", "alice"), "lost alice", true},
 		{"the world's own schedule passes", everyOther(1), lost("bob", "alice"), "lost alice", true},
 		{"it passes, but others have the value", everyOther(1), lost("bob"), "", false},
-		{"nearly all schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "", false},
+		{"nearly all schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "lost alice", true},
 		{"the world needs its fault to fail", always(nil), lost("bob"), "lost bob", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -176,6 +176,27 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 				t.Errorf("%q is left, and exceeds the bug: %t; want %q and %t", left, r.Exceeds(""), c.left, c.exceeds)
 			}
 		})
+	}
+}
+
+func TestBugWithRandomValuesCoversNoneThatAFaultAlwaysLoses(t *testing.T) {
+	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
+	for _, hasSecondBug := range []bool{false, true} {
+		run := pool.Serial(func(t pool.Task) *pool.Outcome {
+			return worldsThat(func(sites []string) []string {
+				messages := []string{fmt.Sprint("lost ", 2*int(t.Luck)+len(sites))}
+				if hasSecondBug && sites != nil {
+					messages = append(messages, "lost alice")
+				}
+				return messages
+			})(t)
+		})
+		task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{kill}}}
+		bug := Bug{Failure: failing("lost"), NeedsNoFault: true, Twins: new(Twins)}
+		r := Known{bug}.Subtract(run, task, run(task))
+		if fails := r.Failure != nil; fails != hasSecondBug || fails && r.Failure.Message != "lost alice" {
+			t.Errorf("if a second bug is %t, what is left is %+v", hasSecondBug, r.Failure)
+		}
 	}
 }
 

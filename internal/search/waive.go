@@ -58,13 +58,18 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 	named := valuesIn(p, unobserved(t), w.Key)
 	switch usual, areAll := b.Twins.collect(p, named); {
 	case usual != nil && usual.Includes(named):
-		return w, true
 	case areAll:
 		w.Only = usual
 		return w, true
+	case b.Twins.values(p, 0) == nil: // the values are a matter of chance, and the world passes without its faults
+		return w, false
 	}
-	// The values prove nothing, so it only counts whether the world fails without its faults.
-	return w, b.Twins.values(p, 0) != nil
+	// The bug may have named each of these values by chance. But chance does not name the same one in every schedule.
+	t.Given, t.Faults = true, d.Case.Faults
+	if caused := b.Twins.causedByFaults(p, unobserved(t), named.Without(w.Words)); len(caused) > 0 {
+		w.Only = named.Without(caused).With(w.Words)
+	}
+	return w, true
 }
 
 // Twins remembers what the twins of the latest world have named, since the worlds of a sweep share them. Each twin has
@@ -130,6 +135,26 @@ func (ts *Twins) collect(p pool.Pool, wanted results.Values) (usual results.Valu
 		}
 	}
 	return usual, false
+}
+
+// causedByFaults returns those of some values that a world names whatever its schedule, but that its twins seldom name.
+func (ts *Twins) causedByFaults(p pool.Pool, t pool.Task, values results.Values) results.Values {
+	const schedules, seldom = 8, settledAfter / 4
+	values = values.Without(ts.values(p, 0))
+	t.Until, t.FIFO = 0, false
+	for i := 0; i < schedules && len(values) > 0; i++ {
+		t.Luck++
+		values = values.Within(valuesIn(p, t, ts.key))
+	}
+	return slices.DeleteFunc(values, func(value uint32) bool {
+		twins := 0
+		for i := range settledAfter {
+			if slices.Contains(ts.values(p, i), value) {
+				twins++
+			}
+		}
+		return twins > seldom
+	})
 }
 
 // valuesIn returns what a world's failures with some key name. The world goes past all of its failures.

@@ -93,6 +93,9 @@ func (v Values) With(others Values) Values {
 // Without returns the values that another set lacks.
 func (v Values) Without(others Values) Values { return slices.DeleteFunc(slices.Clone(v), others.has) }
 
+// Within returns the values that another set has too.
+func (v Values) Within(others Values) Values { return v.Without(v.Without(others)) }
+
 // Includes reports whether the set has all values of another.
 func (v Values) Includes(others Values) bool {
 	return !slices.ContainsFunc(others, func(value uint32) bool { return !v.has(value) })
