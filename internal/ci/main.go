@@ -30,7 +30,7 @@ func main() {
 	only := flag.String("only", "", "run the steps, of any tier, whose name holds this `text`")
 	emulator := flag.String("emulator", "", "compare worlds on linux/amd64 and linux/arm64, with this `command` to run what this machine is not")
 	passed := flag.String("resume", "", "note the steps that pass in this `file`, and skip those that it has")
-	flag.StringVar(&namedReleases, "releases", "", "with -long, try only these Go `releases`, such as go1.27.3,go1.28rc1")
+	flag.StringVar(&namedReleases, "releases", "", "with -long, try only these Go `releases`, such as go1.27.3,go1.28.0")
 	flag.Parse()
 	if err := run(*only, *emulator, *passed); err != nil {
 		fmt.Fprintf(os.Stderr, "ci: %v\n", err)

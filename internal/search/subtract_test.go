@@ -34,7 +34,8 @@ func worldsThat(fail func(sites []string) []string) pool.Serial {
 			f := failing(signature)
 			f.Signature = []string{signature}
 			f.Message, f.Key, f.At = message, uint64(results.ValuesIn(signature)[0]), time.Hour
-			if !slices.ContainsFunc(t.Waived, func(w results.Waiver) bool { return w.Covers(f.Key, named, o.Waived[f.Key]) }) {
+			covers := func(w results.Waiver) bool { return w.Covers(f.Key, named, o.Waived[f.Key]) }
+			if !slices.ContainsFunc(t.Waived, covers) {
 				o.Failure = f
 				break
 			}

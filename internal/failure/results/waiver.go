@@ -31,6 +31,7 @@ type Limit struct {
 	Among Values `json:"among,omitempty"`
 }
 
+// IsZero reports whether the limit allows all values.
 func (l Limit) IsZero() bool { return l.Count == 0 && len(l.Among) == 0 }
 
 // Includes reports whether the limit allows all that another one does, as far as the two can be compared.

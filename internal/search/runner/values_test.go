@@ -23,9 +23,9 @@ func TestLimitsFollowWhatTheWorldsHaveNamed(t *testing.T) {
 		{name: "a rare value", worlds: map[string]int{"a": 20, "b": 1}, count: 1},
 		{name: "few worlds fail", worlds: map[string]int{"a": 20, "": 80}, count: 2, among: "a"},
 		{name: "few worlds", worlds: map[string]int{"a": 4}, count: 1},
-		{name: "few worlds agree with the last update", worlds: map[string]int{"a": 4}, was: "a b", count: 1, among: "a b"},
+		{name: "few worlds, as before", worlds: map[string]int{"a": 4}, was: "a b", count: 1, among: "a b"},
 		{name: "a bug has been fixed", worlds: map[string]int{"a": 20}, was: "a b", count: 1, among: "a"},
-		{name: "all schedules", worlds: map[string]int{"a b": 1, "c": 1, "": 9}, isExhaustive: true, count: 2, among: "a b c"},
+		{name: "exhaustive", worlds: map[string]int{"a b": 1, "c": 1}, isExhaustive: true, count: 2, among: "a b c"},
 		{name: "no values", worlds: map[string]int{"": 20}},
 	} {
 		s := Sightings{IsExhaustive: c.isExhaustive}

@@ -12,6 +12,7 @@ import (
 
 // Package json prepares each type at its first use, under locks that all worlds share. Each seed has new types here.
 func TestFirstUseOfATypeInJSONLeavesNoMark(t *testing.T) {
+	const text = `{"Map":{"a":{}},"Slice":[{}],"Array":[{}],"Pointer":{}}`
 	for seed := range uint64(100) {
 		inner := reflect.StructOf([]reflect.StructField{{Name: fmt.Sprint("F", seed), Type: reflect.TypeFor[int]()}})
 		outer := reflect.StructOf([]reflect.StructField{
@@ -22,7 +23,7 @@ func TestFirstUseOfATypeInJSONLeavesNoMark(t *testing.T) {
 		})
 		use := func() {
 			value := reflect.New(outer).Interface()
-			if err := json.Unmarshal([]byte(`{"Map":{"a":{}},"Slice":[{}],"Array":[{}],"Pointer":{}}`), value); err != nil {
+			if err := json.Unmarshal([]byte(text), value); err != nil {
 				t.Error(err)
 			}
 			if _, err := json.Marshal(value); err != nil {

@@ -30,7 +30,7 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
 		}
-		if accept.IsExceeded(r.First, name) {
+		if accept.IsExceeded(r.First, name) { // the same cause does not make up for other values
 			continue
 		}
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
