@@ -160,7 +160,7 @@ var rules = []rule{
 	{"internal/report/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults plan search/pool results worker", "it is given a pool"},
-	{"internal/failure/baseline", "base/outside base/wholefile plan samebug", "tests and commands both read it"},
+	{"internal/failure/baseline", "base/outside base/wholefile plan results samebug", "tests and commands both read it"},
 	{"internal/failure/samebug", "base/source faults plan trace results", "it compares failures, whoever has found them"},
 	{"internal/report/cover", "base/outside base/source base/wholefile faults hooks/site results",
 		"it adds up outcomes, whoever has run their worlds"},
