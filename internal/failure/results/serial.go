@@ -23,6 +23,8 @@ const (
 	OrderMatters = "order matters"
 	// UnfinishedRequest is a partial effect that the client's retry completes.
 	UnfinishedRequest = "unfinished request"
+	// UncheckedWrite is a write whose loss or damage the test would not notice.
+	UncheckedWrite = "unchecked write"
 	// OverlappingResponses is only a warning, since most of its findings in public services are harmless.
 	OverlappingResponses = "overlapping responses"
 )
@@ -34,7 +36,7 @@ const Panicked, Exited = "panic", "exit"
 func Severity(property string) int {
 	return slices.Index([]string{
 		FailingRequest, LostEffect, DuplicatedEffect, PartialEffect, RefusedButApplied, NoSerialOrder, StaleRead,
-		OrderMatters, UnfinishedRequest, OverlappingResponses,
+		OrderMatters, UnfinishedRequest, UncheckedWrite, OverlappingResponses,
 	}, property)
 }
 

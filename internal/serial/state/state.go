@@ -24,6 +24,8 @@ type Table struct {
 	Origin   Origin `json:",omitempty"`
 	// Sent says that its rows are what the program has sent to somebody else, such as mails.
 	Sent bool `json:",omitempty"`
+	// MayBeCache says that programs also keep caches in such a store. The table is one if a GET request writes it.
+	MayBeCache bool `json:",omitempty"`
 	// Key has the columns that identify a row, if any are known.
 	Key []string `json:",omitempty"`
 	// Generated has the columns that hold the numbers of a sequence, as the schema declares them.
