@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
@@ -33,18 +34,43 @@ func (j *judge) compareAttempts(got, want state.Changes) (all []compare.Differen
 	if queues == nil {
 		return all, nil
 	}
-	isRecord := func(d compare.Difference) bool { return d.Later > 0 || d.Columns != nil && onlyAdds(d) }
 	for range 2 { // times are compared only once all else in their rows agrees
 		for _, queue := range queues {
 			isElsewhere := func(d compare.Difference) bool { return d.Table().ID() != queue }
 			own := slices.DeleteFunc(slices.Clone(all), isElsewhere)
-			if !slices.ContainsFunc(own, func(d compare.Difference) bool { return !isRecord(d) }) {
+			if !slices.ContainsFunc(own, func(d compare.Difference) bool { return !j.recordsAttempts(d) }) {
 				columns = append(columns, ignoreEntries(own)...)
 			}
 		}
 		all = j.model.WithIgnore(slices.Concat(j.model.Ignore, columns)).Diff(got, want)
 	}
 	return all, distinct(columns)
+}
+
+// recordsAttempts reports whether a row of a job queue differs only in what further attempts leave behind.
+func (j *judge) recordsAttempts(d compare.Difference) bool {
+	switch {
+	case d.Later > 0:
+		return true
+	case d.Columns == nil, !onlyAdds(d):
+		return false
+	}
+	return !slices.ContainsFunc(d.Columns, func(column string) bool {
+		by := change(d, column)
+		return by != nil && by.Cmp(big.NewRat(int64(j.maxAttempts(d.Got.Seen(column))), 1)) > 0
+	})
+}
+
+// maxAttempts returns how many further attempts the faults of the world can have caused until some time. A fault may
+// cut one short, and any other needs a call to be counted. So a refund of 4900 cents is no count of attempts.
+func (j *judge) maxAttempts(until time.Time) int {
+	calls := 0
+	for _, work := range j.history.Work {
+		if calls = work.Calls; !work.Until.Before(until) {
+			break
+		}
+	}
+	return j.history.Faults + calls
 }
 
 func (j *judge) warningsOfAttempts(got state.Changes, o order) []string {

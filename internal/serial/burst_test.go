@@ -47,7 +47,7 @@ func TestBurstMustNotExceedALimit(t *testing.T) {
 		{"a limit of two counts", limited(func(*shop) int { return 2 }), 3, true},
 		{"a limit of one is left to the race of two requests", limited(func(*shop) int { return 1 }), 3, false},
 		{"a rate limit is none", limited(func(s *shop) int { return 3 + int(s.age/time.Second) }), 6, false},
-		{"a limit that depends on the seed is none", limited(func(s *shop) int { return 3 + s.variation }), 6, false},
+		{"a limit that depends on the seed is none", limited(func(s *shop) int { return 3 + s.script.Variation }), 6, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			var want []found

@@ -9,14 +9,13 @@ import (
 	"unicode"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual pace explains it. Three
 // more have files of their own: an error with the status 200 (responses.go), the attempts of a job queue
-// (bookkeeping.go), and leases (leases.go). For each exemption, there is a similar bug that must still fail, in package
+// (bookkeeping.go), and leases and caches (leases.go). For each exemption, there is a similar bug that must still fail, in package
 // test/bugs/effects or in aging_test.go.
 
 // harmlessResponses are the reasons why responses may differ from the responses of an order whose data is right.
@@ -142,34 +141,6 @@ func (j *judge) warningsOfPace(got state.Changes, o order) []string {
 	}
 	return []string{fmt.Sprintf("even without faults, the pause between %s decides the result in %s, which may be a race",
 		source.List(j.names(o.inputs())), source.List(names))}
-}
-
-// MadeOnDemand returns the names of what a reading lacks, if all of that looks like data which the program
-// makes when it first needs it, such as the key pair of a user. Otherwise it returns nil.
-//
-// Such data is an effect of the first request. It is no effect of the final one, although that has
-// another value and adds rows of its own. The world fails unless its final request then makes the data.
-func (s *Spec) MadeOnDemand(h History, reading Reading) ([]string, []Script) {
-	return ask(s, func(*profile) []string {
-		j := s.newJudge(h, AfterSteps, quick)
-		if s.missing != nil || Skipped(h.Scenario.Steps) > 0 { // no job runs between the final request and its reading
-			return nil
-		}
-		o := j.nearest(reading.Changes)
-		r, strict := s.reference(o.script), j.model.WithIgnore(nil)
-		ofFinal := strict.Diff(r.Changes[AfterFinal].Only(state.Stored), r.Changes[AfterSteps].Only(state.Stored))
-		if !s.Actions[h.Scenario.Finals[0].Action].Varies || !slices.ContainsFunc(ofFinal, isInsert) {
-			return nil
-		}
-		all := j.diff(reading.Changes, o)
-		for _, d := range all {
-			again := slices.ContainsFunc(ofFinal, func(e compare.Difference) bool { return meet(d, e) })
-			if again || d.Table().Origin != state.Stored || j.kindOf(d) != results.PartialEffect {
-				return nil
-			}
-		}
-		return ignoreEntries(all)
-	})
 }
 
 // checkPauses makes sure that what goes wrong after a skip does so only because the nodes were paused, as when a leader

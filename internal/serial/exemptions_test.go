@@ -1,8 +1,6 @@
 package serial
 
 import (
-	"slices"
-	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -100,30 +98,28 @@ var harmlessRows = []verdictRow{{
 	end:  withRows(boughtOnce, "workers: id=first seen=2000-01-01T00:00:00Z"),
 	want: []found{{results.PartialEffect, plan.SawAccepted, "-workers workers.seen"}},
 }, {
-	name: "a value that varies without faults is masked, with a warning",
+	name: "a value that follows the random bytes is masked",
 	program: programOf(buy.also(func(s *shop, _ string) {
-		s.add("draws: colour=" + []string{"red", "green", "blue"}[s.variation])
+		s.add("draws: colour=" + s.draw("red", "green", "blue"))
 	})),
 	steps: alone("buy"), responses: got(success200), end: withRows(boughtOnce, "draws: colour=pink"),
-	warns: "draws.colour",
 }, {
 	name: "a difference that is due to the seed alone is masked too",
 	program: programOf(buy.also(func(s *shop, _ string) {
-		s.add("draws: colour=" + []string{"red", "red", "blue"}[s.variation])
+		s.add("draws: colour=" + s.draw("red", "red", "blue"))
 	})),
 	steps: alone("buy"), responses: got(success200), end: withRows(boughtOnce, "draws: colour=pink"),
-	warns: "draws.colour",
 }, {
 	name: "a token that each reference replaces has to be replaced",
 	program: program{
 		boot: func(s *shop) { s.add("users: id=ann token=first") },
 		routes: []route{post("reset", func(s *shop, value string) Response {
-			s.replace("users: id=ann", "users: id=ann token="+[]string{"red", "green", "blue"}[s.variation]+value)
+			s.replace("users: id=ann", "users: id=ann token="+s.draw("red", "green", "blue")+value)
 			return success200
 		})},
 	},
 	steps: alone("reset"), responses: got(success200), end: data{stock(10), "users: id=ann token=first"},
-	want: []found{{results.LostEffect, plan.SawAccepted, "users.token"}}, warns: "reset",
+	want: []found{{results.LostEffect, plan.SawAccepted, "users.token"}},
 }, {
 	name: "the offer to ignore includes the GET requests that show the same bookkeeping",
 	program: programOf(writing("buy", "orders: item=$ attempts=1"), get("GET /order", func(*shop) string {
@@ -134,30 +130,3 @@ var harmlessRows = []verdictRow{{
 	want:   []found{{results.NoSerialOrder, plan.SawAccepted, "orders.attempts"}},
 	ignore: []string{"GET /order.attempts", "orders.attempts"},
 }}
-
-func TestDataThatIsMadeOnDemand(t *testing.T) {
-	withKeys := buy.also(func(s *shop, _ string) {
-		if !s.has("keys: ") {
-			s.add("keys: owner=ann")
-		}
-	})
-	for _, row := range []struct {
-		name string
-		end  data
-		want []string
-	}{
-		{"data that only the first request makes may come later", boughtOnce, []string{"keys"}},
-		{"data that each request makes may not", withRows(lacksMail, "keys: owner=ann"), nil},
-		{"data that is made on demand hides no other loss", lacksMail, nil},
-	} {
-		t.Run(row.name, func(t *testing.T) {
-			s := programOf(withKeys).spec()
-			h := record(t, s, alone("buy"), success200)
-			h.Ending = Brief
-			got := complete(s.MadeOnDemand(h, Reading{Changes: row.end.since(untouched)}))
-			if !slices.Equal(got, row.want) {
-				t.Errorf("it excuses %q; want %q", got, row.want)
-			}
-		})
-	}
-}

@@ -29,6 +29,8 @@ type Finding struct {
 	Remark string
 	// Seen is when the difference was read, if it was gone in the end.
 	Seen time.Time
+	// OfReferences says that the references alone have shown it, and not the data of the world.
+	OfReferences bool
 
 	marks       []mark
 	ofResponses bool
@@ -190,6 +192,9 @@ func describe(d compare.Difference, reference string) string {
 	if have != need && min(have, need) > 0 { // a list has gained or lost an element, and only the number shows that
 		return fmt.Sprintf("%s has %s%s, but %d in %s", cell, source.Count(have, "value"), row, need, reference)
 	}
+	if shown(d.Got.Masked, column) == shown(d.Want.Masked, column) {
+		return fmt.Sprintf("%s%s has its values in other elements of its list than in %s", cell, row, reference)
+	}
 	got, want := source.Apart(shown(d.Got.Masked, column), shown(d.Want.Masked, column), maxValueLen)
 	return fmt.Sprintf("%s is %s%s, but %s in %s", cell, got, row, want, reference)
 }
@@ -197,7 +202,7 @@ func describe(d compare.Difference, reference string) string {
 // countMasked returns how many values of a column are masked. There can be several if the column is a list in JSON.
 func countMasked(row state.Row, column string) (n int) {
 	for _, cell := range row {
-		if cell == (state.Cell{Column: column, Value: compare.Blank}) {
+		if cell.Bare() == (state.Cell{Column: column, Value: compare.Blank}) {
 			n++
 		}
 	}
@@ -287,7 +292,7 @@ func identifying(row *compare.Row, cells state.Row, except []string) []string {
 // inAllRows reports whether a run has written several rows of a table, of which the first ones all have one value in
 // a column.
 func inAllRows(t *state.Delta, column, value string) bool {
-	lacks := func(row state.Row) bool { return !slices.Contains(row, state.Cell{Column: column, Value: value}) }
+	lacks := func(row state.Row) bool { return !row.Set()[state.Cell{Column: column, Value: value}] }
 	rows := t.Written()
 	return len(rows) > 1 && !slices.ContainsFunc(rows[:min(len(rows), maxRows)], lacks)
 }

@@ -18,6 +18,9 @@ type History struct {
 	Readings []Reading
 	// Earliest has the first reading after the steps, from before the time for recovery. It may be nil.
 	Earliest state.Changes
+	// Faults counts all that have begun. Work has an entry for each time that the stores were read.
+	Faults int
+	Work   []Work
 	// Interruptions counts the faults which do more than let one request overtake another.
 	Interruptions int
 	// Deadlocked is a server that has broken a deadlock, or "". It is only set if [Workload.MayBeDueToDeadlock] holds.
@@ -36,6 +39,12 @@ type Reading struct {
 	Changes state.Changes
 	// Err is not nil if the data could not be read.
 	Err error
+}
+
+// Work says how many calls the programs have made between the first fault and some time.
+type Work struct {
+	Until time.Time
+	Calls int
 }
 
 // A Retry is a repeated call, with the reading after it.

@@ -18,6 +18,8 @@ type judge struct {
 	// has the other orders.
 	allowed, forbidden []order
 	model              *compare.Model
+	// varied has the variations of each allowed order that has several.
+	varied [][]Script
 }
 
 // An effort says how many references a judge has for each order.
@@ -57,6 +59,7 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 			}
 			if len(same) > 1 {
 				scripts = withScripts(scripts, same)
+				j.varied = append(j.varied, same)
 			}
 			for _, o.script = range same {
 				j.allowed = append(j.allowed, o)

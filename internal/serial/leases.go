@@ -2,22 +2,54 @@ package serial
 
 import (
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // Workers keep tables in which they note that they are alive, or who is their leader. After a restart, another process
-// has its name there. Like any other lock, such a table counts only through its effects.
+// has its name there. Like any other lock, such a table counts only through its effects, and so does a cache.
+
+// findCaches leaves out the tables that a GET request fills in a store such as Redis. A wrong value there shows in the
+// result of that request.
+func (s *Spec) findCaches(p *profile) {
+	for _, t := range p.allTrials() {
+		without, with := t.scripts()
+		for _, d := range s.learn(p.scripts, AfterHours).WithKeys(s.cachedIn(without, with)) {
+			p.caches = append(p.caches, d.Name)
+		}
+	}
+	p.caches = distinct(p.caches)
+	s.options.Ignore = slices.Concat(s.options.Ignore, p.caches)
+	for _, t := range p.allTrials() {
+		inCache := func(d compare.Difference) bool { return slices.Contains(p.caches, d.Table().Name) }
+		if t.effects = slices.DeleteFunc(t.effects, inCache); len(t.effects) == 0 {
+			t.effects = nil
+		}
+	}
+}
+
+func (s *Spec) cachedIn(scripts ...Script) (all state.Changes) {
+	for _, script := range scripts {
+		all = append(all, s.reference(script).Cached...)
+	}
+	return all
+}
 
 // findLeases leaves out the tables in which the program renews times without any request, and does nothing else but
 // let rows expire. No request may have an effect on them.
 func (s *Spec) findLeases(p *profile) {
 	var renewed, others []string
+	masks := s.learn(p.scripts, AfterHours).Masks()
+	times := slices.Concat(masks.Times, masks.AnyTimes)
 	note := func(readings ...state.Changes) (tables []string) {
 		for _, d := range slices.Concat(readings...).Only(state.Stored) {
+			isTime := func(c state.Cell) bool { // a number is one only if it has moved with the clock
+				return compare.IsTime(c.Value) || slices.Contains(times, d.Name+"."+c.Column)
+			}
 			for _, c := range d.Changes {
-				if OnlyRenews(c) {
+				if OnlyRenews(c, isTime, s.options.Start, d.Began.Add(c.LastSeen())) {
 					tables = append(tables, d.Name)
 				} else if c.After != nil {
 					others = append(others, d.Name)
@@ -42,16 +74,38 @@ func (s *Spec) findLeases(p *profile) {
 		}
 	}
 	p.leases = slices.DeleteFunc(distinct(renewed), func(table string) bool { return slices.Contains(others, table) })
-	s.options.Ignore = slices.Concat(s.Ignore, p.leases)
+	s.options.Ignore = slices.Concat(s.options.Ignore, p.leases)
 }
 
-// OnlyRenews reports whether a change has replaced some times of a row by others.
-func OnlyRenews(c state.Change) bool {
-	if c.Before == nil || len(c.Before) != len(c.After) {
+// OnlyRenews reports whether a change has done no more than renew some times of a row. It was read at the time now, in a
+// world that began at start.
+func OnlyRenews(c state.Change, isTime func(state.Cell) bool, start, now time.Time) bool {
+	written := c.Written()
+	if c.Before == nil || len(c.Before) != len(c.After) || len(written) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(c.After, func(cell state.Cell) bool {
+	for _, cell := range written {
 		was, _ := c.Before.Value(cell.Column)
-		return !slices.Contains(c.Before, cell) && !(compare.IsTime(cell.Value) && compare.IsTime(was))
-	})
+		if !isTime(cell) || !isTime(state.Cell{Column: cell.Column, Value: was}) {
+			return false
+		}
+		if outrunsClock(compare.Times(was, start), compare.Times(cell.Value, start), start, now) {
+			return false
+		}
+	}
+	return true
+}
+
+// outrunsClock reports whether a time has moved further than a renewal can move it, as when a membership gains a year. A
+// renewal sets a time to the present, or moves it ahead by as much as the clock has moved.
+func outrunsClock(before, after []time.Time, start, now time.Time) bool {
+	const margin = 2 * time.Second // for times that are rounded
+	if len(before) != 1 || len(after) != 1 {
+		return false
+	}
+	if isPast := !after[0].After(now.Add(margin)); isPast && !after[0].Before(start) {
+		return false
+	}
+	moved := after[0].Sub(before[0])
+	return moved < -margin || moved > now.Sub(start)+margin
 }

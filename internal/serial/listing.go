@@ -4,6 +4,11 @@ package serial
 // until the test stands still. So it can send a request that the test would have sent only later.
 func ListingOf(test string) Script { return Script{Pair: Pair{Test: test}, Ending: Listing} }
 
+// Listing returns the listing that is the same run as a script, until its test stands still.
+func (s Script) Listing() Script {
+	return ListingOf(s.Pair.Test).twin(Twin{Anew: s.Twin.Anew, Schedule: min(s.Twin.Schedule, 1)})
+}
+
 // IsSurvey reports whether a script runs an existing test to its end.
 func (s Script) IsSurvey() bool { return s.Ending == Listing || s.Ending == Measuring }
 

@@ -124,10 +124,11 @@ func (s *Spec) lacksWrite(h History) bool {
 	return false
 }
 
+func hasFailed(c Call) bool { return c.Outcome == Unknown || c.Outcome == Unsent }
+
 // judgePair returns the verdict on the only reading of a pair. A request that has failed promises nothing, but one that
 // has lost the race and was refused does.
 func (s *Spec) judgePair(h History) Verdict {
-	hasFailed := func(c Call) bool { return c.Outcome == Unknown || c.Outcome == Unsent }
 	switch {
 	case slices.ContainsFunc(h.Calls, hasFailed):
 		return Verdict{}

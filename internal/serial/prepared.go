@@ -91,8 +91,8 @@ func touched(changes state.Changes) (all []place) {
 	for _, d := range changes.Only(state.Stored) {
 		for _, change := range d.Changes {
 			all = append(all, place{table: d.ID()})
-			for _, c := range change.After {
-				if change.Before != nil && !slices.Contains(change.Before, c) {
+			for _, c := range change.Written() {
+				if change.Before != nil {
 					all = append(all, place{d.ID(), c.Column})
 				}
 			}

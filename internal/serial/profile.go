@@ -19,8 +19,8 @@ type profile struct {
 	successes map[int]*success
 	// exits has the nodes whose processes end when time is skipped, although they don't if it passes.
 	exits []string
-	// leases has the tables that count only through their effects; see leases.go.
-	leases []string
+	// leases and caches have the tables that count only through their effects; see leases.go.
+	leases, caches []string
 	// hangs says that a request gets no response after skips, although it does if the time passes.
 	hangs bool
 	// leftOut is a sentence on why the requests of an existing test can't overlap, or "".
@@ -68,7 +68,9 @@ func (s *Spec) profile() *profile {
 	}
 	p := &profile{trials: make(map[int][]*trial), successes: make(map[int]*success)}
 	s.options.Ignore = s.Ignore
-	phases := []func(*profile){s.tryAlone, s.tryPrepared, s.learnSuccesses, s.findLeases, s.findJobs, s.checkPauses}
+	phases := []func(*profile){
+		s.tryAlone, s.tryPrepared, s.findCaches, s.learnSuccesses, s.findLeases, s.findJobs, s.checkPauses,
+	}
 	if s.IsPair() {
 		phases = []func(*profile){s.tryPair}
 	}

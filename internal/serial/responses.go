@@ -76,8 +76,13 @@ func newSuccess(bodies []state.Row, effects []compare.Difference) *success {
 			like.always = append(like.always, column)
 		}
 	}
+	var sets []map[state.Cell]bool
+	for _, body := range bodies {
+		sets = append(sets, body.Set())
+	}
 	for _, c := range bodies[0] {
-		varies := slices.ContainsFunc(bodies, func(body state.Row) bool { return !slices.Contains(body, c) })
+		c = c.Bare()
+		varies := slices.ContainsFunc(sets, func(body map[state.Cell]bool) bool { return !body[c] })
 		mayBeData := c.Value != "0" && strings.ContainsFunc(c.Value, unicode.IsDigit)
 		isStored := c.Column != state.Body && slices.Contains(stored, fieldName(c.Column))
 		if !varies && !mayBeData && !isStored {
@@ -104,9 +109,13 @@ func (like *success) isUnlike(text string) bool {
 	if lacksField && hasOtherField {
 		return true
 	}
+	cells := body.Set()
 	return slices.ContainsFunc(like.flags, func(flag state.Cell) bool {
+		if cells[flag] {
+			return false
+		}
 		value, _ := body.Value(flag.Column)
-		return value != "" && !slices.Contains(body, flag)
+		return value != ""
 	})
 }
 

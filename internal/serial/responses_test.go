@@ -103,7 +103,7 @@ var responseRows = []verdictRow{{
 }, {
 	name:    "a deadlock is not to blame for an error that a serial order has too",
 	program: programOf(onlyOnce), steps: twoValuesAtOnce("open"), responses: got(success200, error500),
-	end: withRows(untouched, "shops: state=open"), more: deadlocked, warns: "recovers",
+	end: withRows(untouched, "shops: state=open"), more: deadlocked, warns: "open",
 }}
 
 func deadlocked(h *History, _ data) { h.Deadlocked = "db" }

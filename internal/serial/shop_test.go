@@ -43,25 +43,32 @@ func (d data) tables() state.State {
 	return all
 }
 
-func (d data) since(start data) state.Changes {
+func (d data) since(start data) state.Changes { return d.readAt(epoch, start) }
+
+func (d data) readAt(now time.Time, start data) state.Changes {
 	before, after := start.tables(), d.tables()
 	for _, t := range before { // a table stays when its last row is deleted
 		after.Table(state.Table{Name: t.Name, Key: t.Key, Sent: t.Sent})
 	}
-	return state.NewTracker(before, epoch).Changes(after, epoch)
+	return state.NewTracker(before, epoch).Changes(after, now)
 }
 
 // A shop is one run of a program.
 type shop struct {
 	data
-	variation int
-	age       time.Duration
-	timers    []timer
+	script Script
+	age    time.Duration
+	timers []timer
 }
 
 type timer struct {
 	at  time.Duration
 	run func()
+}
+
+// draw returns one of some values, by the random bytes of the run.
+func (s *shop) draw(values ...string) string {
+	return values[(s.script.Variation+s.script.Twin.Salt)%len(values)]
 }
 
 func (s *shop) add(lines ...string) { s.data = append(s.data, lines...) }
@@ -161,7 +168,7 @@ func (p program) send(s *shop, in Input) Response {
 }
 
 func (p program) begin(script Script) *shop {
-	s, w := &shop{data: data{stock(10)}, variation: script.Variation}, p.workload()
+	s, w := &shop{data: data{stock(10)}, script: script}, p.workload()
 	if p.boot != nil {
 		p.boot(s)
 	}
@@ -184,7 +191,7 @@ func (p program) run(script Script) *Reference {
 				shown = append(shown, r.Name+": "+r.view(s))
 			}
 		}
-		return shown.since(start)
+		return shown.readAt(epoch.Add(s.age), start)
 	}
 	take := func(steps []Step) state.Changes {
 		for i, step := range steps {

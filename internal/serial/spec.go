@@ -33,7 +33,6 @@ func New(w Workload, start time.Time, lookUp func(Script) *Reference) *Spec {
 		Workload: w, options: compare.Options{Ignore: w.Ignore, Start: start}, lookUp: lookUp,
 		references: make(map[string]*Reference), models: make(map[string]*compare.Model),
 	}
-	s.options.SameBeginning = w.IsPair()
 	for i := range w.Actions {
 		for _, use := range []Use{Main, Second, Final} {
 			s.options.Names = append(s.options.Names, Input{i, use}.Value(len(w.Actions)))
@@ -59,13 +58,20 @@ func (s *Spec) need(scripts ...Script) {
 	}
 	for _, script := range scripts {
 		script = s.complete(script)
-		key := script.Key()
-		if s.references[key] == nil {
-			s.references[key] = s.lookUp(script)
+		if script.Pair.Other != "" && script.Listing().Twin != (Twin{}) { // it takes that request from there
+			s.lookFor(script.Listing())
 		}
-		if s.references[key] == nil {
-			s.missing = append(s.missing, script)
-		}
+		s.lookFor(script)
+	}
+}
+
+func (s *Spec) lookFor(script Script) {
+	key := script.Key()
+	if s.references[key] == nil {
+		s.references[key] = s.lookUp(script)
+	}
+	if s.references[key] == nil {
+		s.missing = append(s.missing, script)
 	}
 }
 
@@ -138,6 +144,9 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 	if m := s.models[strings.Join(key, "\n")]; m != nil {
 		return m
 	}
+	for _, same := range scripts {
+		all = append(all, s.twinsOf(same)...)
+	}
 	s.need(all...)
 	if s.missing != nil {
 		return compare.Learn(s.options, nil)
@@ -151,6 +160,15 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 	return m
 }
 
+// twinsOf returns the experiments that tell why the variations of a script differ. An existing test runs anew only
+// before an alarm, since it can use no snapshot for that.
+func (s *Spec) twinsOf(same []Script) []Script {
+	if s.IsPair() && len(same) == thoroughVariations {
+		return append(same[0].twins(), same[0].twin(Twin{Anew: true}))
+	}
+	return same[0].twins()
+}
+
 // groupsOf returns the readings of a script's variations that should agree, from some stage on.
 func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 	steps := slices.Concat(same[0].Steps, same[0].Later)
@@ -162,13 +180,20 @@ func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 		for _, script := range same {
 			g.Runs = append(g.Runs, s.result(script, stage))
 		}
+		for _, script := range s.twinsOf(same) {
+			if script.Twin.Anew {
+				g.Anew = s.result(script, stage)
+			} else {
+				g.Twins = append(g.Twins, s.result(script, stage))
+			}
+		}
 		groups = append(groups, g)
 	}
 	for _, script := range same {
 		if r := s.reference(script); r.Again != nil {
 			// Both readings have the requests' own updates, so they don't show which columns are heartbeats.
-			readings := []state.Changes{r.Changes[AfterMinutes], r.Again}
-			groups = append(groups, compare.Group{Runs: readings, Idle: true, HasWork: true})
+			first, again := []state.Changes{r.Changes[AfterMinutes]}, []state.Changes{r.Again}
+			groups = append(groups, compare.Group{Runs: first, Twins: again, Idle: true, HasWork: true})
 		}
 	}
 	return groups

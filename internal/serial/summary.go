@@ -17,7 +17,8 @@ const StatusColumn = "(status)"
 func (s *Spec) Summary() (*results.Comparison, []Script) { return ask(s, s.summary) }
 
 func (s *Spec) summary(p *profile) *results.Comparison {
-	masks := s.learn(p.scripts, AfterHours).Masks()
+	model := s.learn(p.scripts, AfterHours)
+	masks := model.Masks()
 	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Warnings: warningsOf(masks)}
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)
 	for _, name := range masks.Background {
@@ -27,7 +28,7 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	for _, t := range p.allTrials() {
 		_, with := t.scripts()
 		r := s.reference(with)
-		tables = slices.Concat(tables, r.Changes[AfterMinutes], r.Changes[AfterHours])
+		tables = slices.Concat(tables, model.WithKeys(r.Changes[AfterMinutes]), model.WithKeys(r.Changes[AfterHours]))
 		for _, d := range t.effects {
 			c.Changed = append(c.Changed, d.Table().Name)
 		}
@@ -62,6 +63,9 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	c.Warnings = append(c.Warnings, s.uselessReads(tables, c.Changed)...)
 	for _, table := range p.leases {
 		c.Warnings = append(c.Warnings, table+" is not compared, because it only holds leases or heartbeats")
+	}
+	for _, table := range p.caches {
+		c.Warnings = append(c.Warnings, table+" is not compared, because a GET request fills it like a cache")
 	}
 	if p.hangs {
 		c.Warnings = append(c.Warnings, "requests hang after all nodes were paused to skip time, although they don't otherwise")
@@ -173,10 +177,6 @@ func (s *Spec) uselessReads(tables state.Changes, changed []string) (warnings []
 
 // warningsOf returns a sentence for each part of a model that could hide a bug.
 func warningsOf(masks compare.Masks) (warnings []string) {
-	for _, name := range masks.Nondeterministic {
-		warnings = append(warnings, fmt.Sprintf("%s differs between runs without faults, so it is masked; "+
-			"unless that is a race, add %[1]q to Ignore", name))
-	}
 	for _, name := range masks.Background {
 		warnings = append(warnings, fmt.Sprintf("%s gets rows without any request, so rows that look like those "+
 			"are not compared; if some of them matter, let State return them", name))

@@ -25,15 +25,17 @@ type Verdict struct {
 	NeedsResults bool
 }
 
-// DataIsRight reports whether the verdict has no finding, or only one about responses.
-func (v Verdict) DataIsRight() bool { return v.Findings == nil || v.Findings[0].ofResponses }
+// DataIsRight reports whether the verdict has no finding, or only findings about responses or about the test itself.
+func (v Verdict) DataIsRight() bool {
+	return v.Findings == nil || v.Findings[0].ofResponses || v.Findings[0].OfReferences
+}
 
 // Judge returns the verdict on a history whose last reading has no error.
 func (s *Spec) Judge(h History) (Verdict, []Script) {
 	return ask(s, func(p *profile) Verdict {
 		if s.IsPair() {
 			v := s.judgePair(h)
-			v.Findings = append(v.Findings, s.deadlocks(h)...)
+			v.Findings = slices.Concat(v.Findings, s.deadlocks(h), s.blindSpots(h, v))
 			return v
 		}
 		v := s.judgeReadings(h)
@@ -41,6 +43,7 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 		s.adviseIgnore(h, &v)
 		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h))
 		s.addFacts(h, &v)
+		v.Findings = append(v.Findings, s.blindSpots(h, v)...)
 		return v
 	})
 }
@@ -231,10 +234,6 @@ func (s *Spec) failingRequests(p *profile, h History) (findings []Finding) {
 // unless the test has declared it.
 func (s *Spec) addFacts(h History, v *Verdict) {
 	sc := h.Scenario
-	if !sc.finalWorks && s.profiled.best(sc.Finals[0].Action).works() {
-		v.Warnings = append(v.Warnings, fmt.Sprintf("no listed request changes anything after %s, so it was not checked "+
-			"that work in the background recovers", s.Actions[sc.Finals[0].Action].Name))
-	}
 	for _, c := range h.Calls {
 		if c.Unlike {
 			v.Warnings = append(v.Warnings, fmt.Sprintf("some responses to %s had a status of success, but were unlike the "+

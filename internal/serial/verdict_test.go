@@ -59,6 +59,7 @@ func (row verdictRow) history(t *testing.T) (*Spec, History) {
 	}
 	s := p.spec()
 	h := record(t, s, row.steps, row.responses...)
+	h.Faults, h.Work = 1, []Work{{Until: epoch.Add(day), Calls: 5}}
 	start := p.begin(Script{Setup: h.Scenario.Setup, Settle: h.Scenario.Settle}).data
 	for i, stage := range []Stage{AfterMinutes, AfterMinutes, AfterHours} {
 		rows := row.end
@@ -227,10 +228,9 @@ var kindRows = []verdictRow{{
 	steps:   alone("buy"), responses: got(successWith(page(3))), end: boughtOnce,
 	want: []found{{results.NoSerialOrder, plan.SawAccepted, "response to buy.left"}},
 }, {
-	name:    "a request that changes nothing the second time leaves the recovery unchecked",
+	name:    "a request may change nothing the second time",
 	program: programOf(setting("clear", 0)),
 	steps:   alone("clear"), responses: got(success200), end: data{stock(0)},
-	warns: "clear",
 }, {
 	name:    "another write then follows the final request",
 	program: programOf(setting("clear", 0), restock),

@@ -64,7 +64,8 @@ var edits = slices.Concat([]edit{
 	{file: "testing/synctest/synctest.go", decl: "Test", op: atEntry, text: "if runtime_simInWorld() { simTest(t, f); return }"},
 
 	// Randomness comes from the world's seed.
-	{file: "runtime/rand.go", decl: "rand", op: atEntry, text: "if simOn != 0 || !simMainBegun { if x, ok := simRand(); ok { return x } }"},
+	{file: "runtime/rand.go", decl: "rand", op: atEntry, text: "if simOn != 0 || !simMainBegun { if x, ok := simRand(); ok { return x ^ simSalt() } }"},
+	{file: "runtime/rand.go", decl: "maps_rand", op: atEntry, text: "if simOn != 0 { return rand() ^ simSalt() }"},
 	{file: "runtime/select.go", decl: "selectgo", op: before, anchor: "// lock all the channels involved in the select", text: "if simOn != 0 { simOrderTwins(scases, pollorder, lockorder) } "},
 	{file: "runtime/select.go", decl: "selectgo", op: replace, anchor: "cheaprandn(uint32(norder + 1))", text: "simRandn(uint32(norder + 1))"},
 	{file: "crypto/internal/sysrand/rand.go", decl: "Read", op: atEntry, text: "if runtime_simFill(b) { return }"},

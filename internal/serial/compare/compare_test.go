@@ -52,13 +52,14 @@ func changed(run int, before, after string, delay time.Duration) state.Changes {
 func inRun(run int, text string) state.Changes { return changed(run, "{}", text, time.Second) }
 
 func learnFrom(text string, ignore ...string) *Model {
-	return Learn(Options{Start: start, Ignore: ignore}, []Group{{Runs: []state.Changes{inRun(0, text), inRun(1, text)}}})
+	return Learn(Options{Start: start, Ignore: ignore}, []Group{{Runs: []state.Changes{inRun(0, text)}, Twins: []state.Changes{inRun(1, text)}}})
 }
 
 // differences returns how an edit of a run differs from a reference, by the model that two references give.
 func differences(before, wanted, got string, delay time.Duration) string {
 	reference := changed(0, before, wanted, time.Second)
-	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{reference, changed(1, before, wanted, time.Second)}}})
+	twin := changed(1, before, wanted, time.Second)
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{reference}, Twins: []state.Changes{twin}}})
 	m.Start = beginning(2).Add(-time.Minute) // worlds begin at the test's start, and only references later
 	return summary(m.Diff(changed(2, before, got, delay), reference))
 }

@@ -3,8 +3,6 @@ package compare
 import (
 	"slices"
 	"strconv"
-	"strings"
-	"unicode"
 )
 
 // A counter that no store can move gives out the same ids in each run, so they don't vary between references. But two
@@ -34,25 +32,71 @@ func (l *learner) findCounters() map[string]bool {
 	return counted
 }
 
-// addDrawnWords counts the long ids that runs with the same beginning have made. A generator that was seeded before they
-// parted, as in a database's process, gives out the same ones in each run too.
-func (l *learner) addDrawnWords() {
-	const shortest = 16
-	isOld := make(map[string]bool)
+// addSeededIDs counts the ids of a generator that was seeded before the runs of a group parted, as in a database's
+// process. It gives out the same ones in each of them. Only the run that has begun anew shows that they are random.
+func (l *learner) addSeededIDs() {
+	isSeeded := make(map[column]bool)
 	for _, p := range l.parts {
-		for _, row := range slices.Concat(p.runs...) {
-			for _, c := range row.Raw {
-				for _, word := range words(c.Value) {
-					if len(word) >= shortest && strings.ContainsFunc(word, unicode.IsDigit) && !isTime(word, l.Start) {
-						isOld[word] = isOld[word] || !row.isWritten(c)
-					}
+		for _, d := range p.group.Anew {
+			if d.ID() != p.table {
+				continue
+			}
+			anew := l.newWords(rawRows(d).written)
+			for name, own := range l.newWords(p.runs[0]) {
+				differs := anew[name] != nil && !slices.Equal(own, anew[name])
+				isSeeded[column{p.table, name}] = isSeeded[column{p.table, name}] || differs
+			}
+		}
+	}
+	if len(isSeeded) == 0 {
+		return
+	}
+	isOld := l.earlierWords()
+	for _, p := range l.parts {
+		for name, own := range l.newWords(slices.Concat(p.runs...)) {
+			for _, word := range own {
+				l.counted[word] = l.counted[word] || isSeeded[column{p.table, name}] && !isOld[word]
+			}
+		}
+	}
+}
+
+// newWords returns by column the sorted words that some rows have got, and that a generator may have given out. The
+// random sample data of a test differs in a run that begins anew too, so amounts and short words don't count.
+func (l *learner) newWords(rows []*Row) map[string][]string {
+	const shortest = 16
+	byColumn := make(map[string][]string)
+	for _, row := range rows {
+		for _, c := range row.Raw {
+			if !row.isWritten(c) || row.value(c).isAmount() {
+				continue
+			}
+			for _, word := range words(c.Value) {
+				if len(word) >= shortest && !isMoment(word) {
+					byColumn[c.Column] = append(byColumn[c.Column], word)
 				}
 			}
 		}
 	}
-	for word, old := range isOld {
-		l.counted[word] = l.counted[word] || !old
+	for _, own := range byColumn {
+		slices.Sort(own)
 	}
+	return byColumn
+}
+
+// earlierWords returns the words that the runs have found in their rows.
+func (l *learner) earlierWords() map[string]bool {
+	found := make(map[string]bool)
+	for _, p := range l.parts {
+		for _, row := range slices.Concat(p.runs...) {
+			for _, c := range row.before {
+				for _, word := range words(c.Value) {
+					found[word] = true
+				}
+			}
+		}
+	}
+	return found
 }
 
 func insertedValues(rows []*Row) map[string][]string {

@@ -113,6 +113,6 @@ func counterpart(row *Row, others []*Row) (best int) {
 // repeats reports whether two rows are equal apart from numbers, such as a running balance.
 func (r *Row) repeats(other *Row) bool {
 	return slices.EqualFunc(r.Masked, other.Masked, func(a, b state.Cell) bool {
-		return a == b || a.Column == b.Column && isNumber(a.Value) && isNumber(b.Value)
+		return a.Bare() == b.Bare() || a.Column == b.Column && isNumber(a.Value) && isNumber(b.Value)
 	})
 }

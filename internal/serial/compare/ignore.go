@@ -20,7 +20,8 @@ func (all Ignore) Covers(table string) bool { return slices.Contains(all, table)
 // Repeats reports whether the equal rows of a table count once.
 func (all Ignore) Repeats(table string) bool { return slices.Contains(all, RepeatsOf(table)) }
 
-func (all Ignore) covers(table, column string) bool {
+// CoversColumn reports whether a column is ignored, perhaps with its whole table.
+func (all Ignore) CoversColumn(table, column string) bool {
 	return slices.ContainsFunc(all, func(entry string) bool {
 		name, ok := within(entry, table)
 		return entry == table || ok && (column == name || strings.HasPrefix(column, name+"."))
@@ -35,8 +36,8 @@ func within(entry, table string) (rest string, ok bool) {
 	return strings.CutPrefix(entry, table+".")
 }
 
-// marks reports whether a row has a value by which the program says that it has given up.
-func (all Ignore) marks(table string, row state.Row) bool {
+// Marks reports whether a row has a value by which the program says that it has given up.
+func (all Ignore) Marks(table string, row state.Row) bool {
 	return slices.ContainsFunc(all, func(entry string) bool {
 		rest, inTable := within(entry, table)
 		name, want, hasValue := strings.Cut(rest, "=")
@@ -57,7 +58,7 @@ func IsSet(value string) bool {
 func (all Ignore) Abandoned(changes state.Changes) (n int) {
 	for _, d := range changes.Only(state.Stored, state.Read) {
 		for _, c := range d.Changes {
-			if all.marks(d.Name, c.After) && !all.marks(d.Name, c.Before) {
+			if all.Marks(d.Name, c.After) && !all.Marks(d.Name, c.Before) {
 				n++
 			}
 		}
@@ -70,7 +71,7 @@ func (all Ignore) Abandoned(changes state.Changes) (n int) {
 func (m *Model) withoutAbandoned(changes state.Changes) state.Changes {
 	isMarked := func(d *state.Delta) bool {
 		return slices.ContainsFunc(d.Changes, func(c state.Change) bool {
-			return m.Ignore.marks(d.Name, c.Before) || m.Ignore.marks(d.Name, c.After)
+			return m.Ignore.Marks(d.Name, c.Before) || m.Ignore.Marks(d.Name, c.After)
 		})
 	}
 	if !slices.ContainsFunc(changes, isMarked) {
@@ -85,10 +86,10 @@ func (m *Model) withoutAbandoned(changes state.Changes) state.Changes {
 			kept.Changes = slices.Clone(d.Changes)
 			for k := range kept.Changes {
 				c := &kept.Changes[k]
-				if m.Ignore.marks(d.Name, c.Before) {
+				if m.Ignore.Marks(d.Name, c.Before) {
 					c.Before = nil
 				}
-				if m.Ignore.marks(d.Name, c.After) || mentions(c.After, func(word string) bool { return gone[word] }) {
+				if m.Ignore.Marks(d.Name, c.After) || mentions(c.After, func(word string) bool { return gone[word] }) {
 					m.addNames(gone, &d.Table, c.After)
 					c.After = nil
 				}

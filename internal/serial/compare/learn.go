@@ -1,9 +1,9 @@
 package compare
 
 import (
-	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
@@ -11,6 +11,10 @@ import (
 // A Group has the changes that the same steps have made, in runs without faults.
 type Group struct {
 	Runs []state.Changes
+	// Twins have the schedule of the first run, and differ from it only in their random bytes or in their clocks.
+	Twins []state.Changes
+	// Anew is nil unless all of those are one world until their steps begin. It has differed from its very start.
+	Anew state.Changes
 	// Idle says that no request can be to blame if they have different numbers of rows.
 	Idle bool
 	// IsPrepared says that requests have come before the start. Their late work may have come before it in one run,
@@ -22,16 +26,43 @@ type Group struct {
 	HasWork bool
 }
 
+// all returns the runs, and then the twins.
+func (g Group) all() []state.Changes { return slices.Concat(g.Runs, g.Twins) }
+
+// A role says what a run is within its group.
+type role uint8
+
+const (
+	original role = iota
+	variation
+	twin
+)
+
+func (g Group) roleOf(run int) role {
+	switch {
+	case run == 0:
+		return original
+	case run < len(g.Runs):
+		return variation
+	}
+	return twin
+}
+
 // A sample has the values of a column or a cell in one run.
 type sample struct {
 	values map[value]int // how often each occurs
 	rows   int
+	run    int // its index among all of its group
+	role   role
+	began  time.Time
+	isIdle bool // see Group.Idle
 }
 
 // A part has corresponding rows of one table, for each run of a group: the written rows, the replaced rows or the
 // earlier rows.
 type part struct {
 	table string // its ID, as the rules have it
+	group Group
 	runs  [][]*Row
 }
 
@@ -40,7 +71,7 @@ type learner struct {
 	*Model
 	parts     []part
 	generated map[column]bool
-	keys      map[string]bool // the values that identify a row in any run
+	keyValues map[string]bool // the values that identify a row in any run
 	counted   map[string]bool // see findCounters
 	growths   []growth
 }
@@ -55,18 +86,17 @@ type growth struct {
 // Learn returns the strictest model by which the runs of each group agree.
 func Learn(o Options, groups []Group) *Model {
 	m := &Model{
-		Options: o, rules: make(map[column]*rule), cells: make(map[cell]*rule), names: make(map[string]string),
+		Options: o, rules: make(map[column]*rule), cells: make(map[cell]*rule), tables: make(map[string]state.Table),
 		background: make(map[string]bool), uneven: make(map[string]bool), steady: make(map[shape]bool),
 	}
-	l := &learner{Model: m, generated: make(map[column]bool), keys: make(map[string]bool)}
+	l := &learner{Model: m, generated: make(map[column]bool), keyValues: make(map[string]bool)}
+	groups = m.learnKeys(groups)
 	for _, g := range groups {
 		l.add(g)
 	}
 	l.findBackground()
 	l.counted = l.findCounters()
-	if o.SameBeginning {
-		l.addDrawnWords()
-	}
+	l.addSeededIDs()
 	l.learnColumns()
 	l.learnCells()
 	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks} {
@@ -79,26 +109,33 @@ func Learn(o Options, groups []Group) *Model {
 }
 
 func (l *learner) add(g Group) {
-	versions := make(map[string][]*state.Delta)
-	for _, d := range slices.Concat(g.Runs...) {
-		versions[d.ID()] = append(versions[d.ID()], d)
+	runs := g.all()
+	versions := make(map[string][]*state.Delta) // by the IDs of tables, for each run
+	for i, changes := range runs {
+		for _, d := range changes {
+			if versions[d.ID()] == nil {
+				versions[d.ID()] = make([]*state.Delta, len(runs))
+			}
+			versions[d.ID()][i] = d
+			table := d.Table
+			table.Rows = nil
+			l.tables[d.ID()] = table
+		}
 	}
 	for id, deltas := range versions {
-		l.names[id] = deltas[0].Name
 		var gained []int
-		if len(deltas) < len(g.Runs) && deltas[0].Origin == state.Stored { // a table may appear with its first row
-			gained = append(gained, 0)
+		written, replaced, earlier := make([][]*Row, len(runs)), make([][]*Row, len(runs)), make([][]*Row, len(runs))
+		for i, d := range deltas {
+			if d != nil {
+				r := rawRows(d)
+				l.addKeys(d, r.all())
+				gained = append(gained, len(r.written)-len(r.replaced))
+				written[i], replaced[i], earlier[i] = r.written, r.replaced, r.earlier
+			} else if l.tables[id].Origin == state.Stored { // a table may appear with its first row
+				gained = append(gained, 0)
+			}
 		}
-		var written, replaced, earlier [][]*Row
-		for _, d := range deltas {
-			r := rawRows(d)
-			l.addKeys(d, r.all())
-			gained = append(gained, len(r.written)-len(r.replaced))
-			written = append(written, r.written)
-			replaced = append(replaced, r.replaced)
-			earlier = append(earlier, r.earlier)
-		}
-		l.parts = append(l.parts, part{id, written}, part{id, replaced}, part{id + earlierRows, earlier})
+		l.parts = append(l.parts, part{id, g, written}, part{id, g, replaced}, part{id + earlierRows, g, earlier})
 		l.growths = append(l.growths, growth{g, id, slices.Min(gained), slices.Max(gained)})
 	}
 }
@@ -130,7 +167,7 @@ func (l *learner) addKeys(d *state.Delta, rows []*Row) {
 	for _, row := range rows {
 		for _, c := range row.Raw {
 			if slices.Contains(d.Key, c.Column) || slices.Contains(d.Generated, c.Column) {
-				l.keys[c.Value] = true
+				l.keyValues[c.Value] = true
 			}
 		}
 	}
@@ -140,8 +177,8 @@ func (l *learner) addKeys(d *state.Delta, rows []*Row) {
 func (l *learner) learnColumns() {
 	samples := make(map[column][][]sample)
 	for _, p := range l.parts {
-		for name, own := range samplesOf(p.runs, func(*Row, state.Cell) bool { return true }) {
-			samples[column{p.table, name}] = append(samples[column{p.table, name}], own)
+		for c, own := range samplesOf(p, func(_ *Row, c state.Cell) (column, bool) { return column{p.table, c.Column}, true }) {
+			samples[c] = append(samples[c], own)
 		}
 	}
 	for c, groups := range samples {
@@ -151,7 +188,7 @@ func (l *learner) learnColumns() {
 		}
 		l.rules[c] = l.ruleFor(groups, levels...)
 		if l.generated[c] {
-			l.rules[c] = &rule{level: patterned, idLength: 1}
+			l.rules[c] = &rule{level: patterned, pattern: pattern{idLength: 1}}
 		}
 	}
 }
@@ -160,25 +197,19 @@ func (l *learner) learnColumns() {
 func (l *learner) learnCells() {
 	samples := make(map[cell][][]sample)
 	for _, p := range l.parts {
-		for kind, runs := range l.byKind(p) {
-			for _, written := range []bool{false, true} {
-				counts := func(row *Row, c state.Cell) bool {
-					return row.isWritten(c) == written && l.rules[column{p.table, c.Column}].isNondeterministic()
-				}
-				for name, own := range samplesOf(runs, counts) {
-					key := cell{column{p.table, name}, kind, written}
-					samples[key] = append(samples[key], own)
-				}
+		kinds := l.countKinds(p)
+		cellOf := func(row *Row, c state.Cell) (cell, bool) {
+			if row.kinds == nil || !l.rules[column{p.table, c.Column}].isNondeterministic() {
+				return cell{}, false
 			}
+			return row.cellOf(c, p.table), true
+		}
+		for c, own := range samplesOf(p, cellOf) {
+			samples[c] = append(samples[c], ofKind(own, c.kind, kinds))
 		}
 	}
 	for c, groups := range samples {
-		// One run alone shows nothing of what varies.
-		if slices.ContainsFunc(groups, func(runs []sample) bool { return len(runs) > 1 }) {
-			l.cells[c] = l.ruleFor(groups, exact, patterned, relative, opaque)
-		} else {
-			l.cells[c] = l.rules[c.column]
-		}
+		l.cells[c] = l.ruleForCell(c, groups)
 	}
 	// Whether a run has written any value at all is a question for the second pass.
 	for c := range samples {
@@ -189,59 +220,113 @@ func (l *learner) learnCells() {
 	}
 }
 
-// byKind returns the rows of each run of a part that have a nondeterministic column, by their kinds.
-func (l *learner) byKind(p part) map[string][][]*Row {
-	kinds := make(map[string][][]*Row)
+// countKinds masks the rows of a part, and counts for each run how many rows and elements it has of each kind.
+func (l *learner) countKinds(p part) []map[string]int {
+	counts := make([]map[string]int, len(p.runs))
 	for i, rows := range p.runs {
+		counts[i] = make(map[string]int)
 		for _, row := range rows {
-			kind := l.mask(row, p.table).kind
-			if kind == "" {
-				continue
+			for _, kind := range l.mask(row, p.table).kinds {
+				counts[i][kind]++
 			}
-			if kinds[kind] == nil {
-				kinds[kind] = make([][]*Row, len(p.runs))
-			}
-			kinds[kind][i] = append(kinds[kind][i], row)
 		}
 	}
-	return kinds
+	return counts
 }
 
-// samplesOf returns for each column a sample from each run that has rows. It takes only the cells that count.
-func samplesOf(runs [][]*Row, counts func(*Row, state.Cell) bool) map[string][]sample {
-	runs = slices.DeleteFunc(slices.Clone(runs), func(rows []*Row) bool { return len(rows) == 0 })
-	byColumn := make(map[string][]sample)
-	for i, rows := range runs {
-		for _, row := range rows {
+// ofKind returns the samples of the runs that have rows of a kind, and counts only those rows.
+func ofKind(samples []sample, kind string, counts []map[string]int) (own []sample) {
+	for _, s := range samples {
+		if s.rows = counts[s.run][kind]; s.rows > 0 {
+			own = append(own, s)
+		}
+	}
+	return own
+}
+
+func (l *learner) ruleForCell(c cell, groups [][]sample) *rule {
+	if !slices.ContainsFunc(groups, func(runs []sample) bool { return len(runs) > 1 }) {
+		return l.rules[c.column] // one run alone shows nothing of what varies
+	}
+	checked := []level{exact, patterned, relative, unordered}
+	r := l.ruleFor(groups, append(checked, opaque)...)
+	if r.level < opaque {
+		return r
+	}
+	idle := slices.DeleteFunc(slices.Clone(groups), func(runs []sample) bool { return !runs[0].isIdle })
+	r.hasVaried = l.ruleFor(idle, checked...).level != leftOut
+	r.pattern, _ = l.patternOf(groups)
+	if r.level == opaque {
+		r.head, r.tail = l.commonEnds(r.pattern, groups)
+	}
+	return r
+}
+
+// commonEnds returns how many chunks all values of some samples have in common at their beginning, and at their end.
+func (l *learner) commonEnds(p pattern, groups [][]sample) (head, tail int) {
+	var all [][]string
+	for _, s := range slices.Concat(groups...) {
+		for v := range s.values {
+			masked, _ := p.apply(v.text, l.Start)
+			all = append(all, chunksOf(masked))
+		}
+	}
+	head = commonPrefix(all)
+	for i, chunks := range all {
+		all[i] = chunks[head:]
+		slices.Reverse(all[i])
+	}
+	return head, commonPrefix(all)
+}
+
+// commonPrefix returns how many items all lists begin with. There is at least one list.
+func commonPrefix(lists [][]string) (n int) {
+	differs := func(list []string) bool { return n == len(list) || list[n] != lists[0][n] }
+	for !slices.ContainsFunc(lists, differs) {
+		n++
+	}
+	return n
+}
+
+// samplesOf returns for each key a sample from each run of a part that has rows. It takes only the cells with a key.
+func samplesOf[K comparable](p part, keyOf func(*Row, state.Cell) (K, bool)) map[K][]sample {
+	var blanks []sample
+	for i, rows := range p.runs {
+		if len(rows) > 0 {
+			blanks = append(blanks, sample{
+				run: i, rows: len(rows), role: p.group.roleOf(i), began: rows[0].Table.Began, isIdle: p.group.Idle,
+			})
+		}
+	}
+	byKey := make(map[K][]sample)
+	for i, blank := range blanks {
+		for _, row := range p.runs[blank.run] {
 			for _, c := range row.Raw {
-				if !counts(row, c) {
+				key, ok := keyOf(row, c)
+				if !ok {
 					continue
 				}
-				if byColumn[c.Column] == nil {
-					byColumn[c.Column] = emptySamples(runs)
+				if byKey[key] == nil {
+					byKey[key] = slices.Clone(blanks)
 				}
-				byColumn[c.Column][i].values[row.value(c)]++
+				if byKey[key][i].values == nil {
+					byKey[key][i].values = make(map[value]int)
+				}
+				byKey[key][i].values[row.value(c)]++
 			}
 		}
 	}
-	return byColumn
-}
-
-func emptySamples(runs [][]*Row) (samples []sample) {
-	for _, rows := range runs {
-		samples = append(samples, sample{values: make(map[value]int), rows: len(rows)})
-	}
-	return samples
+	return byKey
 }
 
 // ruleFor returns the rule with the first of some levels by which the samples of each group agree.
 func (l *learner) ruleFor(groups [][]sample, levels ...level) *rule {
 	for _, level := range levels {
-		r := &rule{level: level}
-		if level == patterned {
-			r = l.pattern(groups)
+		r, isExplained := &rule{level: level}, true
+		if level == patterned || level == unordered {
+			r.pattern, isExplained = l.patternOf(groups)
 		}
-		if r != nil && l.agree(r, groups) {
+		if isExplained && l.agree(r, groups) {
 			return r
 		}
 	}
@@ -275,47 +360,4 @@ func (l *learner) agree(r *rule, groups [][]sample) bool {
 		}
 	}
 	return true
-}
-
-// pattern returns the rule that masks the words which vary, or nil unless all of them are times or ids.
-func (l *learner) pattern(groups [][]sample) *rule {
-	r, varying := &rule{level: patterned, constant: make(map[string]bool)}, make(map[string]bool)
-	for _, samples := range groups {
-		for word, n := range samplesByWord(samples) {
-			if n < len(samples) || l.counted[word] {
-				varying[word] = true
-			} else if n > 1 {
-				r.constant[word] = true
-			}
-		}
-	}
-	for word := range varying {
-		delete(r.constant, word)
-		switch {
-		case isTime(word, l.Start):
-		case mayBeID(word) || l.counted[word] || l.keys[word] && len(word) >= minIDLen:
-			length := max(len(word)*3/4, minIDLen) // another run may draw a shorter one
-			r.idLength = min(cmp.Or(r.idLength, length), length)
-		default:
-			return nil
-		}
-	}
-	return r
-}
-
-// samplesByWord counts how many of some samples have each word.
-func samplesByWord(samples []sample) map[string]int {
-	counts := make(map[string]int)
-	for _, s := range samples {
-		seen := make(map[string]bool)
-		for v := range s.values {
-			for _, word := range words(v.text) {
-				seen[word] = true
-			}
-		}
-		for word := range seen {
-			counts[word]++
-		}
-	}
-	return counts
 }

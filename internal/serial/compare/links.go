@@ -25,6 +25,7 @@ type mention struct {
 	row     *Row
 	column  column
 	earlier bool // the row had the id before the scenario began
+	element string
 }
 
 // rank is lowest for the mention that is most likely the id's own row.
@@ -42,7 +43,13 @@ func (m mention) rank() int {
 	return rank
 }
 
-func (m mention) text() string { return m.column.table + "\xff" + m.column.name + "\xff" + m.row.text }
+func (m mention) text() string {
+	text := m.column.table + "\xff" + m.column.name + "\xff" + m.row.text
+	for element := m.element; element != ""; element = state.Parent(element) {
+		text += "\xff" + m.row.texts[element]
+	}
+	return text
+}
 
 // A reference leads from a cell to the owner of its id.
 type reference struct {
@@ -64,7 +71,7 @@ func (v view) references() (all []reference) {
 				if byID[id.Value] == nil {
 					ids = append(ids, id.Value)
 				}
-				byID[id.Value] = append(byID[id.Value], mention{row: row, column: column{table, id.Column}})
+				byID[id.Value] = append(byID[id.Value], mention{row, column{table, id.Column}, false, id.Element()})
 			}
 		}
 	}
@@ -72,7 +79,7 @@ func (v view) references() (all []reference) {
 		for _, row := range v[table].earlier {
 			for _, c := range row.Raw {
 				if byID[c.Value] != nil {
-					byID[c.Value] = append(byID[c.Value], mention{row, column{table, c.Column}, true})
+					byID[c.Value] = append(byID[c.Value], mention{row, column{table, c.Column}, true, c.Element()})
 				}
 			}
 		}
@@ -144,13 +151,12 @@ func rowsThatShare(r rows) map[string]*Row {
 	holders, sharing := make(map[state.Cell]*Row), make(map[string]*Row)
 	for _, row := range r.earlier {
 		for _, c := range row.Raw {
-			holders[c] = row
+			holders[c.Bare()] = row
 		}
 	}
 	for _, row := range r.written {
 		for _, id := range row.ids {
-			holders[id] = cmp.Or(holders[id], row)
-			if holders[id] != row {
+			if holders[id.Bare()] = cmp.Or(holders[id.Bare()], row); holders[id.Bare()] != row {
 				sharing[id.Column] = row
 			}
 		}
@@ -160,7 +166,7 @@ func rowsThatShare(r rows) map[string]*Row {
 
 // learnLinks stops matching up the ids of the columns whose references differ within a group.
 func (m *Model) learnLinks(g Group) {
-	for _, other := range g.Runs[1:] {
+	for _, other := range g.all()[1:] {
 		for _, d := range m.Diff(other, g.Runs[0]) {
 			if d.Link != nil {
 				m.rules[column{d.Table().ID(), d.Columns[0]}].unlinked = true
@@ -173,6 +179,7 @@ func (m *Model) learnLinks(g Group) {
 // with some ID. If the key of that table is not known, any of its ids may be the key.
 func (m *Model) IsNamedIn(run state.Changes, table string) bool {
 	names := make(map[string]bool)
+	run = m.WithKeys(run)
 	for _, d := range run {
 		if d.ID() != table {
 			continue

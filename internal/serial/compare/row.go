@@ -13,20 +13,30 @@ import (
 // A Row is a row of a table as a model sees it.
 type Row struct {
 	Table *state.Delta
-	// Raw has the cells as they were read, and Masked as they are compared.
+	// Raw has the cells as they were read, and Masked as they are compared, in the order of their columns.
 	Raw, Masked state.Row
 
 	// before is nil for an inserted row, and is Raw for a row as a run has found it.
 	before state.Row
-	seen   []time.Duration // see state.Change
+	// seen is state.Change.Seen, and lastSeen the latest of its times.
+	seen     []time.Duration
+	lastSeen time.Duration
+	// replaced has, for each cell that the run has written to an earlier row, the value that it had before, or "".
+	replaced map[state.Cell]string
 
-	text    string             // is the same for rows that agree
-	ids     []state.Cell       // that are masked
-	parsed  map[string][]stamp // the results of stamps so far
-	unknown bool               // the model has no rule for one of its cells
-	// kind is the same for rows that differ only in their digits and in the values of nondeterministic columns.
-	// So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are of one.
-	kind string
+	// texts is the same for rows that agree, and for their elements that agree. The row itself is the element "".
+	texts map[string]string
+	text  string       // is texts[""]
+	ids   []state.Cell // that are masked
+	// kinds is the same for elements that differ only in their digits, in their own elements, and in the values of
+	// nondeterministic columns. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are
+	// of one. It is nil unless the row has such a column.
+	kinds   map[string]string
+	unknown bool // the model has no rule for one of its cells
+
+	// These are caches.
+	indexes map[string][]int   // of Raw, by column
+	parsed  map[string][]stamp // the results of stamps
 }
 
 // value returns a cell of the row together with its earlier value.
@@ -34,12 +44,25 @@ func (r *Row) value(c state.Cell) value {
 	if !r.isWritten(c) {
 		return value{c.Value, c.Value}
 	}
-	was, _ := r.before.Value(c.Column)
-	return value{c.Value, was}
+	return value{c.Value, r.replaced[c]}
 }
 
 // isWritten reports whether the run has given a cell its value.
-func (r *Row) isWritten(c state.Cell) bool { return !slices.Contains(r.before, c) }
+func (r *Row) isWritten(c state.Cell) bool {
+	_, isReplaced := r.replaced[c]
+	return r.before == nil || isReplaced
+}
+
+// Seen returns when the latest value of a column was first read.
+func (r *Row) Seen(column string) time.Time {
+	var latest time.Duration
+	for _, i := range r.indexesOf(column) {
+		if r.seen != nil {
+			latest = max(latest, r.seen[i])
+		}
+	}
+	return r.Table.Began.Add(latest)
+}
 
 // IsEarlier reports whether the row was there before the scenario began, perhaps with other values.
 func (r *Row) IsEarlier() bool { return r.before != nil }
@@ -47,36 +70,67 @@ func (r *Row) IsEarlier() bool { return r.before != nil }
 // IsUntouched reports whether the row is as it was before the scenario began.
 func (r *Row) IsUntouched() bool { return r.before != nil && r.seen == nil }
 
+// indexesOf returns where Raw has the values of a column.
+func (r *Row) indexesOf(column string) []int {
+	if r.indexes == nil {
+		r.indexes = make(map[string][]int)
+		for i, c := range r.Raw {
+			r.indexes[c.Column] = append(r.indexes[c.Column], i)
+		}
+	}
+	return r.indexes[column]
+}
+
 // hasWritten reports whether the run has written any value of a column.
 func (r *Row) hasWritten(column string) bool {
-	return slices.ContainsFunc(r.Raw, func(c state.Cell) bool { return c.Column == column && r.isWritten(c) })
+	return slices.ContainsFunc(r.indexesOf(column), func(i int) bool { return r.isWritten(r.Raw[i]) })
+}
+
+// maskedValues returns the cells of Masked that are in a column.
+func (r *Row) maskedValues(column string) state.Row {
+	first, _ := slices.BinarySearchFunc(r.Masked, column, func(c state.Cell, name string) int {
+		return strings.Compare(c.Column, name)
+	})
+	end := first
+	for end < len(r.Masked) && r.Masked[end].Column == column {
+		end++
+	}
+	return r.Masked[first:end]
+}
+
+// Value is like Masked.Value, but takes no pass over the row.
+func (r *Row) Value(column string) (masked string, ok bool) {
+	return r.maskedValues(column).Value(column)
+}
+
+// cellOf returns what decides the rule for a value in a nondeterministic column. The ID of the row's table is table.
+func (r *Row) cellOf(c state.Cell, table string) cell {
+	return cell{column{table, c.Column}, r.kinds[c.Element()], r.isWritten(c)}
 }
 
 // mask fills in how the row is compared. It takes the rules from the table whose ID is table.
 func (m *Model) mask(row *Row, table string) *Row {
 	rules := make([]*rule, len(row.Raw))
-	needsKind := false
 	for i, c := range row.Raw {
 		rules[i] = m.rules[column{table, c.Column}]
 		switch {
-		case m.Ignore.covers(row.Table.Name, c.Column):
+		case m.Ignore.CoversColumn(row.Table.Name, c.Column):
 			rules[i] = ignored
 		case rules[i] == nil:
 			rules[i] = &rule{level: exact}
 			row.unknown = true
 		}
-		needsKind = needsKind || rules[i].isNondeterministic()
 	}
 	row.apply(rules, m.Start)
-	if !needsKind {
+	if !slices.ContainsFunc(rules, (*rule).isNondeterministic) {
 		return row
 	}
-	row.kind = strings.Map(withoutDigits, row.text)
+	row.kinds = kindsOf(row.Raw, row.Masked)
 	for i, c := range row.Raw {
 		if !rules[i].isNondeterministic() {
 			continue
 		}
-		if refined := m.cells[cell{column{table, c.Column}, row.kind, row.isWritten(c)}]; refined != nil {
+		if refined := m.cells[row.cellOf(c, table)]; refined != nil {
 			withLinks := *refined
 			withLinks.unlinked = rules[i].unlinked
 			rules[i] = &withLinks
@@ -107,38 +161,50 @@ func (r *Row) apply(rules []*rule, start time.Time) {
 		if rules[i].level == leftOut {
 			continue
 		}
-		v := value{text: c.Value}
-		if rules[i].level == relative {
-			v = r.value(c)
-		}
-		masked, ids := rules[i].mask(v, start)
-		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked})
+		masked, ids := rules[i].mask(r.value(c), start)
+		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
 		for _, id := range ids {
 			if !rules[i].unlinked && r.isWritten(c) {
-				r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id})
+				r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id, Path: c.Path})
 			}
 		}
 	}
 	r.Masked.Sort()
-	r.text = r.Masked.Text()
+	r.texts = textsOf(r.Masked)
+	r.text = r.texts[""]
+}
+
+// Kind is the same for rows that differ only in their digits, and in what is masked. The row may be nil.
+func (r *Row) Kind() string {
+	if r == nil {
+		return ""
+	}
+	return strings.Map(withoutDigits, byElement(r.Masked)[""].Text())
 }
 
 // Same reports whether two rows agree. They may be of different runs.
 func (r *Row) Same(other *Row) bool { return r.text == other.text && r.Table.ID() == other.Table.ID() }
 
-// Differing returns the columns in which two rows differ.
+// Differing returns the columns in which two rows differ. If all columns have the same values, it returns the columns
+// whose values are in other elements.
 func (r *Row) Differing(other *Row) []string {
-	return slices.DeleteFunc(state.Columns(r.Masked, other.Masked), func(name string) bool {
-		a, inThis := r.Masked.Value(name)
-		b, inOther := other.Masked.Value(name)
-		return a == b && inThis == inOther
-	})
+	columns := differingColumns(r.Masked, other.Masked)
+	if len(columns) == 0 && r.text != other.text {
+		return r.movedColumns(other)
+	}
+	return columns
+}
+
+// differingColumns returns the columns that have other values in two rows, in whichever elements.
+func differingColumns(a, b state.Row) []string {
+	text := func(c state.Cell) string { return c.Column + "ÿ" + c.Value }
+	return state.Columns(state.Subtract(a, b, text), state.Subtract(b, a, text))
 }
 
 // key returns the values that identify a row in any run, or "" if it has none or they are generated.
 func (r *Row) key() (key string) {
 	for _, name := range r.Table.Key {
-		value, ok := r.Masked.Value(name)
+		value, ok := r.Value(name)
 		if !ok || strings.Contains(value, Blank) {
 			return ""
 		}
@@ -150,7 +216,7 @@ func (r *Row) key() (key string) {
 // Number returns the value of a column, or nil if that is no number. If only the change of a number is compared,
 // Number returns that change.
 func (r *Row) Number(column string) *big.Rat {
-	value, _ := r.Masked.Value(column)
+	value, _ := r.Value(column)
 	if by, ok := Increase(value); ok {
 		return parseNumber(by)
 	}

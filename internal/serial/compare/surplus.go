@@ -15,7 +15,7 @@ type shape struct{ table, text string }
 // learnSteady notes which rows of background tables are there equally often in all runs of a group.
 func (m *Model) learnSteady(g Group) {
 	counts := make(map[shape][]int)
-	for i, changes := range g.Runs {
+	for i, changes := range g.all() {
 		for _, d := range changes {
 			if !m.background[d.ID()] {
 				continue
@@ -24,7 +24,7 @@ func (m *Model) learnSteady(g Group) {
 			for _, row := range slices.Concat(r.written, r.replaced) {
 				own := shape{d.ID(), row.text}
 				if counts[own] == nil {
-					counts[own] = make([]int, len(g.Runs))
+					counts[own] = make([]int, len(g.all()))
 				}
 				counts[own][i]++
 			}
@@ -92,8 +92,8 @@ func withoutRepeats(rows, earlier []*Row) []*Row {
 			seen[row.text] = make(map[state.Cell]bool)
 		}
 		for _, id := range row.ids {
-			repeats = repeats && seen[row.text][id]
-			seen[row.text][id] = true
+			repeats = repeats && seen[row.text][id.Bare()]
+			seen[row.text][id.Bare()] = true
 		}
 		return repeats && row.before == nil
 	}

@@ -92,14 +92,12 @@ func (r *Row) stamps(column string, start time.Time) []stamp {
 	if known {
 		return all
 	}
-	for i, c := range r.Raw {
-		if c.Column != column {
-			continue
-		}
+	for _, i := range r.indexesOf(column) {
+		c, first := r.Raw[i], len(all)
 		s := stamp{began: r.Table.Began, seen: r.Table.Began}
 		if r.isWritten(c) {
 			s.seen = s.began.Add(r.seen[i])
-			s.rowSeen = s.began.Add(slices.Max(r.seen))
+			s.rowSeen = s.began.Add(r.lastSeen)
 		}
 		for _, word := range words(c.Value) {
 			var ok bool
@@ -107,10 +105,9 @@ func (r *Row) stamps(column string, start time.Time) []stamp {
 				all = append(all, s)
 			}
 		}
-	}
-	was, _ := r.before.Value(column)
-	if replaced := Times(was, start); len(replaced) == 1 && len(all) == 1 {
-		all[0].moved = all[0].at.Sub(replaced[0])
+		if replaced := Times(r.value(c).was, start); len(replaced) == 1 && len(all) == first+1 {
+			all[first].moved = all[first].at.Sub(replaced[0])
+		}
 	}
 	slices.SortFunc(all, func(a, b stamp) int { return a.at.Compare(b.at) })
 	if r.parsed == nil {
@@ -152,7 +149,7 @@ func (m *Model) behindMasks(got, want *Row) (all []Difference) {
 	id := want.Table.ID()
 	for _, name := range state.Columns(want.Masked) {
 		r := m.rules[column{id, name}]
-		if masked, _ := want.Masked.Value(name); r == nil || !strings.Contains(masked, Blank) {
+		if masked, _ := want.Value(name); r == nil || !strings.Contains(masked, Blank) {
 			continue
 		}
 		d := Difference{Got: got, Want: want, Columns: []string{name}}
@@ -257,22 +254,19 @@ func (m *Model) learnTimes(g Group) {
 	if g.Idle && !g.HasWork {
 		m.learnHeartbeats(g)
 	}
-	for i, a := range g.Runs {
-		for k, b := range g.Runs {
-			if i == k {
-				continue
-			}
-			for _, d := range m.diffMasked(m.view(a, b), m.view(b, a)) {
-				r := m.rules[column{d.Table().ID(), d.Columns[0]}]
-				r.optional = r.optional || d.Unchanged
-				r.anyTime = r.anyTime || d.Later != 0
-			}
+	first := g.Runs[0]
+	for _, other := range g.all()[1:] {
+		a, b := m.view(first, other), m.view(other, first)
+		for _, d := range append(m.diffMasked(a, b), m.diffMasked(b, a)...) {
+			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
+			r.optional = r.optional || d.Unchanged
+			r.anyTime = r.anyTime || d.Later != 0
 		}
 	}
 }
 
 func (m *Model) learnHeartbeats(g Group) {
-	for _, d := range slices.Concat(g.Runs...).Only(state.Stored) {
+	for _, d := range slices.Concat(g.all()...).Only(state.Stored) {
 		for _, row := range rawRows(d).written {
 			for _, c := range row.Raw {
 				if row.before != nil && row.isWritten(c) {

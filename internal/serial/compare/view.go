@@ -19,7 +19,9 @@ func (r rows) all() []*Row { return slices.Concat(r.written, r.replaced, r.earli
 func rawRows(d *state.Delta) (r rows) {
 	for _, c := range d.Changes {
 		if c.After != nil {
-			r.written = append(r.written, &Row{Table: d, Raw: c.After, before: c.Before, seen: c.Seen})
+			r.written = append(r.written, &Row{
+				Table: d, Raw: c.After, before: c.Before, seen: c.Seen, lastSeen: c.LastSeen(), replaced: replacedIn(c),
+			})
 		}
 		if c.Before != nil {
 			r.replaced = append(r.replaced, &Row{Table: d, Raw: c.Before, before: c.Before})
@@ -48,6 +50,14 @@ func (m *Model) rowsOf(d *state.Delta) rows {
 }
 
 func (m *Model) maskAll(d *state.Delta) rows {
+	r := m.maskRows(d)
+	if d.Origin != state.Stored {
+		r.written = slices.DeleteFunc(r.written, func(row *Row) bool { return len(row.Masked) == 0 })
+	}
+	return r
+}
+
+func (m *Model) maskRows(d *state.Delta) rows {
 	r, id := rawRows(d), d.ID()
 	for _, row := range slices.Concat(r.written, r.replaced) {
 		m.mask(row, id)
@@ -55,11 +65,11 @@ func (m *Model) maskAll(d *state.Delta) rows {
 	for _, row := range r.earlier {
 		m.mask(row, id+earlierRows)
 	}
-	if d.Origin != state.Stored {
-		r.written = slices.DeleteFunc(r.written, func(row *Row) bool { return len(row.Masked) == 0 })
-	}
 	return r
 }
+
+// Written returns the rows that a run has inserted or updated in a table, even if the model does not compare them.
+func (m *Model) Written(d *state.Delta) []*Row { return m.maskRows(d).written }
 
 // A view has the rows of a run's changes that are compared, by the IDs of their tables.
 type view map[string]rows
@@ -69,7 +79,7 @@ type view map[string]rows
 func (m *Model) view(own, other state.Changes) view {
 	v := make(view)
 	var repeating []string
-	for _, d := range m.withoutAbandoned(own) {
+	for _, d := range m.withoutAbandoned(m.WithKeys(own)) {
 		id := d.ID()
 		alone := d.Origin == state.Read && !slices.ContainsFunc(other, func(o *state.Delta) bool { return o.ID() == id })
 		if alone || d.Changes == nil && d.Rows == nil || m.Ignore.Covers(d.Name) {

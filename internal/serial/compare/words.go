@@ -124,25 +124,6 @@ func isZeroTime(word string) bool {
 		strings.HasPrefix(word, "1970-01-01")
 }
 
-// minIDLen is the length below which two runs would often draw the same value.
-const minIDLen = 5
-
-// mayBeID reports whether a word that varies between runs can be a generated id, although no table
-// has it as a key. An amount or a plain word that varies is more likely the result of a race.
-func mayBeID(word string) bool {
-	const longNumber, longWord = 9, 12
-	switch {
-	case len(word) < minIDLen:
-		return false
-	case isNumber(word):
-		return len(word) >= longNumber && !strings.Contains(word, ".")
-	case strings.ContainsFunc(word, unicode.IsDigit):
-		return true
-	}
-	oneCase := word[1:] == strings.ToLower(word[1:]) || word == strings.ToUpper(word)
-	return !oneCase || len(word) >= longWord && !strings.Contains(word, "_")
-}
-
 // IsTime reports whether a value is written as a date or a time of day.
 func IsTime(value string) bool { return isMoment(value) }
 

@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -32,15 +31,12 @@ func (c *check) judge() {
 		c.judgeBurst()
 		return
 	}
-	if c.repeat(func() bool { return c.looksRight(serial.AfterSteps) }) {
-		c.inside.NoteRecovery(time.Since(c.healed), false)
-		c.wasRight = true
-	} else if names := c.madeOnDemand(); names != nil { // the world fails unless the final request makes it
-		c.warn("after some faults, only the next request writes " + strings.Join(names, ", "))
-	} else {
+	if !c.repeat(func() bool { return c.looksRight(serial.AfterSteps) }) {
 		c.waitLonger(serial.Extended, serial.AfterMinutes)
 		return
 	}
+	c.inside.NoteRecovery(time.Since(c.healed), false)
+	c.wasRight = true
 	if !c.sendFinals() {
 		return
 	}
@@ -67,6 +63,7 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 	c.outlastFaults()
 	c.latest = serial.Reading{Stage: at, At: time.Now()}
 	c.latest.Changes, c.latest.Err = c.readChanges()
+	c.noteWork()
 	if c.history.Earliest == nil {
 		c.history.Earliest = slices.Clone(c.latest.Changes)
 	}
@@ -86,11 +83,10 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 
 func (c *check) looksRight(at serial.Stage) bool { return c.read(at, (*serial.Spec).Agrees) }
 
-func (c *check) madeOnDemand() []string {
-	if c.latest.Err != nil {
-		return nil
-	}
-	return ask(c.run, func(s *serial.Spec) ([]string, []serial.Script) { return s.MadeOnDemand(c.history, c.latest) })
+// noteWork adds to the history what the faults and the programs have done so far.
+func (c *check) noteWork() {
+	c.history.Faults = c.inside.Faults()
+	c.history.Work = append(c.history.Work, serial.Work{Until: time.Now(), Calls: c.inside.CallsSinceFault()})
 }
 
 func (c *check) verdict() serial.Verdict {
@@ -157,6 +153,7 @@ func (c *check) retryInTheEnd(failed serial.Call) bool {
 	if err != nil {
 		return false
 	}
+	c.noteWork()
 	retry.Changes = append(stored, c.readResults()...)
 	c.history.Retry = retry
 	return true

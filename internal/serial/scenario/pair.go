@@ -30,8 +30,8 @@ func RunPair(w *sim.World, suite control.Suite, step uint64, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial(), settle: serial.PairSettle}
 	r.stores = NewStores(r.inside, nil)
 	time.Sleep(r.settle) // for the work of the test's earlier requests
-	variation, _ := suite.Variation()
-	if err := r.stores.Prepare(Offsets(variation)); err != nil {
+	sequences, _ := suite.Variation()
+	if err := r.stores.Prepare(Offsets(sequences)); err != nil {
 		suite.LeaveOut(err.Error())
 	}
 	if err := r.Clients.Connect(usualClients); err != nil {
@@ -65,7 +65,7 @@ func (r *run) followPair(script *serial.Script) *serial.Reference {
 	}
 	f := &follower{run: r, script: script}
 	f.reference.Began = r.stored.Began()
-	time.Sleep(lead + time.Duration(script.Variation)*phase)
+	time.Sleep(lead + time.Duration(script.Delay())*phase)
 	f.take(script.Steps)
 	r.awaitPairTime()
 	changes := f.readAll()
@@ -93,6 +93,7 @@ func (c *check) judgePair() {
 		c.failToRecover(time.Since(c.healed), c.latest.Err.Error())
 		return
 	}
+	c.noteWork()
 	c.history.Readings = []serial.Reading{c.latest}
 	if len(calls) == 1 {
 		c.inside.Report(c.verdict(), "")

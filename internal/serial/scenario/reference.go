@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
@@ -36,15 +37,16 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	r.anyMayExit = true
 	ref.SetupError = setupError
 	ref.Began = r.stored.Began()
-	time.Sleep(lead + time.Duration(script.Variation)*phase)
+	time.Sleep(lead + time.Duration(script.Delay())*phase)
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
 		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused
 		return ref
 	}
+	unseen := f.watchUnseenWrites()
 	f.take(script.Steps)
 	began := r.world.Elapsed()
-	ref.Changes[serial.AfterSteps] = f.readAll()
+	ref.Changes[serial.AfterSteps] = f.readFirst()
 	switch script.Ending {
 	case serial.Exploring:
 		f.explore()
@@ -59,6 +61,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	default:
 		f.end()
 	}
+	ref.Unseen = unseen()
 	ref.Exits = r.inside.ExitsAfterSkips()
 	ref.Unread = r.inside.Unread()
 	ref.Warnings = r.inside.Warnings()
@@ -148,6 +151,38 @@ func (f *follower) explore() {
 		}
 		ref.Explored = append(ref.Explored, serial.Explored{Skip: d, Changes: changes})
 	}
+}
+
+// isTrial reports whether the script shows what one request does, or what the system does without any.
+func (f *follower) isTrial() bool {
+	isRequest := func(step serial.Step) bool { return !step.IsSkip() }
+	hasSecond := len(f.script.Steps) > 0 && slices.ContainsFunc(f.script.Steps[1:], isRequest)
+	return f.script.Ending == serial.Extended && f.script.Twin == serial.Twin{} && !hasSecond
+}
+
+func (f *follower) watchUnseenWrites() func() []serial.UnseenWrite {
+	if !f.isTrial() {
+		return func() []serial.UnseenWrite { return nil }
+	}
+	return f.inside.WatchUnseenWrites()
+}
+
+// readFirst is readAll for the first reading, which also shows what the GET requests write to caches. Twins have to do
+// the same, or their schedules would part.
+func (f *follower) readFirst() state.Changes {
+	hasReads := slices.ContainsFunc(f.Actions, func(a serial.Action) bool { return a.Reads })
+	if !hasReads {
+		return f.readAll()
+	}
+	before, _ := f.stores.Read() // readAll tells if that is impossible
+	all := f.readAll()
+	after, _ := f.stores.Read()
+	kernel.Outside(func() {
+		f.reference.Cached = slices.DeleteFunc(state.Diff(before, after), func(d *state.Delta) bool {
+			return !d.MayBeCache || d.Written() == nil
+		})
+	})
+	return all
 }
 
 // readAll reads all of the state. The GET requests come first, since they have been sent before in any

@@ -57,9 +57,9 @@ type run struct {
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
 	r.stores = NewStores(r.inside, t.Ignore)
-	variation, settle := r.inside.Begin(t.Workload)
+	sequences, settle := r.inside.Begin(t.Workload)
 	r.settle = settle
-	r.connect(variation)
+	r.connect(sequences)
 	setupError := r.setUp(r.inside.Setup())
 	delay := r.readStart()
 	scenario, script := r.inside.Plan()
@@ -79,13 +79,13 @@ func (r *run) refuse(format string, args ...any) {
 }
 
 // connect gets the clients and the stores ready.
-func (r *run) connect(variation int) {
+func (r *run) connect(sequences int) {
 	if err := r.Clients.Connect(usualClients); err != nil {
 		r.refuse("Connect fails even without faults: %v", err)
 	}
 	r.inside.Stagger()
 	r.idleRate = r.sleep(r.settle) // for the work of Connect, and for consumers that are still starting
-	if err := r.stores.Prepare(Offsets(variation)); err != nil {
+	if err := r.stores.Prepare(Offsets(sequences)); err != nil {
 		r.refuse("%v\nTo do without it, add its name to Serial.Ignore.", err)
 	}
 }

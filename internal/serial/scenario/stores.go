@@ -53,10 +53,10 @@ func (s *Stores) eachServer(f func(server string, store control.Store) error) er
 }
 
 // Offsets gives each sequence a range of its own, such as that from 10601 on. An id is then as
-// unmistakable as a UUID, wherever the program copies it.
-func Offsets(variation int) (next func() int) {
-	const first, perSequence, perVariation = 10_000, 600, 200
-	offset := first + perVariation*variation
+// unmistakable as a UUID, wherever the program copies it. Part is [serial.Script.Sequences].
+func Offsets(part int) (next func() int) {
+	const first, perSequence, perPart = 10_000, 600, 200
+	offset := first + perPart*part
 	return func() int {
 		offset += perSequence
 		return offset

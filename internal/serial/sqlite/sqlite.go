@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -57,6 +58,9 @@ func (d *Database) Has(file string) bool {
 
 // Read returns the rows of all ordinary tables, and the texts of the tables for full-text search.
 func (d *Database) Read() (s state.State, err error) {
+	if Missing() != nil {
+		return nil, errors.New("this machine lacks sqlite3, so install it")
+	}
 	var files []provision.File
 	for _, suffix := range []string{"", "-wal", "-journal"} {
 		if data := hooks.OfDisk(d.Disk).Peek(d.File + suffix); data != nil {

@@ -27,6 +27,20 @@ type Change struct {
 	Seen []time.Duration `json:",omitempty"`
 }
 
+// Written returns the cells of After that Before lacks.
+func (c Change) Written() Row {
+	old := c.Before.Set()
+	return slices.DeleteFunc(slices.Clone(c.After), func(cell Cell) bool { return old[cell.Bare()] })
+}
+
+// LastSeen returns the latest time in Seen, or 0.
+func (c Change) LastSeen() (last time.Duration) {
+	for _, seen := range c.Seen {
+		last = max(last, seen)
+	}
+	return last
+}
+
 // Only returns the deltas of the tables with some origins.
 func (all Changes) Only(origins ...Origin) Changes {
 	return slices.DeleteFunc(slices.Clone(all), func(d *Delta) bool { return !slices.Contains(origins, d.Origin) })
@@ -103,10 +117,10 @@ func Diff(before, after State) (all Changes) {
 func (d *Delta) ChangedColumns() []string {
 	balance := make(map[Cell]int)
 	for _, c := range slices.Concat(d.Written()...) {
-		balance[c]++
+		balance[c.Bare()]++
 	}
 	for _, c := range slices.Concat(d.Replaced()...) {
-		balance[c]--
+		balance[c.Bare()]--
 	}
 	maps.DeleteFunc(balance, func(_ Cell, n int) bool { return n == 0 })
 	return Columns(slices.Collect(maps.Keys(balance)))
@@ -178,9 +192,9 @@ func finder(removed []Row, key []string, oneAdded bool) func(Row) int {
 		if oneAdded && len(removed) == 1 {
 			return 0
 		}
-		best, most := -1, 0
+		best, most, cells := -1, 0, row.Set()
 		for i, old := range removed[:min(len(removed), maxSearched)] {
-			if n := row.countEqual(old); n > most {
+			if n := old.countIn(cells); n > most {
 				best, most = i, n
 			}
 		}
@@ -188,9 +202,9 @@ func finder(removed []Row, key []string, oneAdded bool) func(Row) int {
 	}
 }
 
-func (r Row) countEqual(other Row) (n int) {
+func (r Row) countIn(cells map[Cell]bool) (n int) {
 	for _, c := range r {
-		if slices.Contains(other, c) {
+		if cells[c.Bare()] {
 			n++
 		}
 	}
@@ -210,6 +224,7 @@ func (r Row) Text() string {
 	var b strings.Builder
 	for _, c := range r {
 		b.WriteString(c.Column)
+		b.WriteString(c.Path)
 		b.WriteByte(0xfe) // no cell has these two bytes
 		b.WriteString(c.Value)
 		b.WriteByte(0xff)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 )
@@ -19,17 +20,20 @@ const maxValueLen = 256 << 10
 
 // With returns the row with a further value. A text that is a JSON object or list becomes a cell for
 // each of its values.
-func (r Row) With(column, text string) Row {
+func (r Row) With(column, text string) Row { return r.with(position{column: column}, text) }
+
+func (r Row) with(at position, text string) Row {
 	if v, ok := decode(text); ok {
-		return r.flatten(column, v, nil)
+		return r.flatten(at, v, nil)
 	}
 	if len(text) > maxValueLen || !utf8.ValidString(text) {
 		text = fmt.Sprintf("sha256-%x", sha256.Sum256([]byte(text)))
 	}
-	if column == "" {
-		column = Body
+	if at.column == "" {
+		at = at.field(Body)
 	}
-	return append(r, Cell{strings.ToValidUTF8(column, "?"), text})
+	at.column, at.path = strings.ToValidUTF8(at.column, "?"), strings.ToValidUTF8(at.path, "?")
+	return append(r, at.cell(text))
 }
 
 // Document returns the rows of a text, such as the body of a response. In JSON, each element of an
@@ -39,7 +43,7 @@ func Document(text string) (rows []Row) {
 	if !ok {
 		return []Row{Row{}.With("", text)}
 	}
-	rest := Row{}.flatten("", v, &rows)
+	rest := Row{}.flatten(position{}, v, &rows)
 	if len(rest) > 0 {
 		rows = append(rows, rest)
 	}
@@ -55,7 +59,7 @@ func Tables(name, text string) (s State) {
 	}
 	for _, field := range slices.Sorted(maps.Keys(fields)) {
 		var elements []json.RawMessage
-		if IsGeneratedName(field) || json.Unmarshal(fields[field], &elements) != nil {
+		if json.Unmarshal(fields[field], &elements) != nil {
 			continue
 		}
 		t := s.Table(Table{Name: field})
@@ -82,42 +86,68 @@ func decode(text string) (v any, ok bool) {
 
 // flatten adds a decoded value to the row. The elements of its lists become rows of their own, unless
 // split is nil.
-func (r Row) flatten(column string, v any, split *[]Row) Row {
+func (r Row) flatten(at position, v any, split *[]Row) Row {
 	switch v := v.(type) {
 	case nil:
 	case map[string]any:
+		isSet := at.column != "" && hasOnlyEmptyObjects(v) // as Go encodes a map[string]struct{}
 		for _, name := range slices.Sorted(maps.Keys(v)) {
-			field := join(column, name)
-			if IsGeneratedName(name) { // the object is a list of its values, by their ids
-				field = join(column, "*")
-				r = append(r, Cell{field + ".key", name})
+			if isSet || hasManyDigits(name) {
+				r = r.flattenEntry(at.key(name), name, v[name], split)
+			} else {
+				r = r.flatten(at.field(name), v[name], split)
 			}
-			r = r.flatten(field, v[name], split)
 		}
 	case []any:
-		for _, element := range v {
-			if split != nil {
-				*split = append(*split, Row{}.flatten(column, element, nil))
-			} else {
-				r = r.flatten(column, element, split)
+		for i, element := range v {
+			switch {
+			case split != nil:
+				*split = append(*split, Row{}.flatten(at, element, nil))
+			case isComposite(element):
+				r = r.flatten(at.index(strconv.Itoa(i)), element, nil)
+			default:
+				r = r.flatten(at, element, nil)
 			}
 		}
 	default:
-		r = r.With(column, fmt.Sprint(v))
+		r = r.with(at, fmt.Sprint(v))
 	}
 	return r
 }
 
-func join(column, field string) string {
-	if column == "" {
-		return field
+// flattenEntry is like flatten for the value of a field whose name is data. Each row that it adds to gets that name.
+func (r Row) flattenEntry(at position, name string, v any, split *[]Row) Row {
+	key := at.field(KeyField).cell(name)
+	list, _ := v.([]any)
+	if split == nil || len(list) == 0 {
+		return append(r, key).flatten(at, v, nil)
 	}
-	return column + "." + field
+	for _, element := range list {
+		*split = append(*split, Row{key}.flatten(at, element, nil))
+	}
+	return r
 }
 
-// IsGeneratedName reports whether a field of JSON or a part of a path looks like an id. Such a name
-// is compared as a value, since no other run would have a column or a table that is called so.
-func IsGeneratedName(name string) bool {
+func isComposite(v any) bool {
+	switch v.(type) {
+	case map[string]any, []any:
+		return true
+	}
+	return false
+}
+
+func hasOnlyEmptyObjects(object map[string]any) bool {
+	for _, v := range object {
+		if fields, ok := v.(map[string]any); !ok || len(fields) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// hasManyDigits reports whether the name of a field is data rather than a column, so that findings can do without it.
+// This hides nothing, since the name is then compared as a value. Package compare finds the other such names.
+func hasManyDigits(name string) bool {
 	const manyDigits, longName = 4, 16
 	digits := 0
 	for _, c := range name {

@@ -64,7 +64,11 @@ func (s *State) Table(like Table) *Table {
 type Row []Cell
 
 // A Cell is one value of a row, as valid UTF-8.
-type Cell struct{ Column, Value string }
+type Cell struct {
+	Column, Value string
+	// Path is empty unless the value is in an element of a list. [Cell.Element] reads it.
+	Path string `json:",omitempty"`
+}
 
 // Value returns that of a column, with commas between the elements of a list.
 func (r Row) Value(column string) (value string, ok bool) {

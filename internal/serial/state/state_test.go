@@ -3,11 +3,17 @@ package state
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 )
+
+// printed is like fmt.Sprint, but leaves out the paths of cells.
+func printed(values ...any) string {
+	return regexp.MustCompile(` (\x1f[^}]*)?}`).ReplaceAllString(fmt.Sprint(values...), "}")
+}
 
 func TestDocuments(t *testing.T) {
 	for text, want := range map[string]string{
@@ -15,9 +21,11 @@ func TestDocuments(t *testing.T) {
 		`{"n": 2, "list": [{"x": [1, 2]}, {"x": []}]}`:  `[[{list.x 1} {list.x 2}] [] [{n 2}]]`,
 		`{"payload": "{\"id\": 12345678901234567890}"}`: `[[{payload.id 12345678901234567890}]]`,
 		`{"order-10001": true}`:                         `[[{*.key order-10001} {* true}]]`,
+		`{"members": {"ann": {}}, "meta": {}}`:          `[[{members.*.key ann}]]`,
+		`{"10001": [1, 2]}`:                             `[[{*.key 10001} {* 1}] [{*.key 10001} {* 2}]]`,
 		`[1] and more`:                                  `[[{body [1] and more}]]`,
 	} {
-		if got := fmt.Sprint(Document(text)); got != want {
+		if got := printed(Document(text)); got != want {
 			t.Errorf("%s has the rows %s; want %s", text, got, want)
 		}
 	}
@@ -26,7 +34,7 @@ func TestDocuments(t *testing.T) {
 func TestListsBecomeTables(t *testing.T) {
 	var got string
 	for _, table := range Tables("State", `{"stock": 3, "orders": [{"id": 1}, {"id": 2}], "none": null}`) {
-		got += fmt.Sprint(table.Name, table.Rows, " ")
+		got += printed(table.Name, table.Rows, " ")
 	}
 	if want := "none[] orders[[{id 1}] [{id 2}]] State[[{stock 3}]] "; got != want {
 		t.Errorf("the tables are %s; want %s", got, want)
@@ -36,7 +44,7 @@ func TestListsBecomeTables(t *testing.T) {
 func TestOnlyWholeWordsAreReplaced(t *testing.T) {
 	tracker := NewTracker(nil, time.Time{})
 	tracker.Aliases = map[string]string{"10.0.0.1": "a", "10.0.0.12": "b"}
-	changes := tracker.Changes(State{{Rows: []Row{{{"host", "10.0.0.1:80, 10.0.0.12 and 10.0.0.13"}}}}}, time.Time{})
+	changes := tracker.Changes(State{{Rows: []Row{{{Column: "host", Value: "10.0.0.1:80, 10.0.0.12 and 10.0.0.13"}}}}}, time.Time{})
 	if got := changes[0].Written()[0][0].Value; got != "a, b and 10.0.0.13" {
 		t.Errorf("the value has become %q", got)
 	}
@@ -51,7 +59,7 @@ func TestChanges(t *testing.T) {
 		"orders": [{"of": "u-1002", "paid": true}]}`), began.Add(time.Minute))
 	var got []string
 	for _, d := range changes {
-		got = append(got, fmt.Sprint(d.Name, d.Changes, d.Rows))
+		got = append(got, printed(d.Name, d.Changes, d.Rows))
 	}
 	want := []string{
 		"orders[{[] [{of u-1002} {paid true}] [1s 1m0s]}] []",

@@ -42,11 +42,11 @@ func NewTracker(start State, began time.Time) *Tracker {
 		}
 		counts := make(map[Cell]int)
 		for _, c := range slices.Concat(table.Rows...) {
-			counts[c]++
+			counts[c.Bare()]++
 		}
 		for k, row := range table.Rows {
 			for _, c := range row {
-				if counts[c] == 1 && mayBeID(c.Value) {
+				if counts[c.Bare()] == 1 && mayBeID(c.Value) {
 					t.holders[c.Value] = append(t.holders[c.Value], holder{i, k})
 				}
 			}
@@ -89,10 +89,7 @@ func (t *Tracker) referredTo(all Changes) map[holder]bool {
 	ids := make(map[string]bool)
 	for _, d := range all {
 		for _, change := range d.Changes {
-			for _, c := range change.After {
-				if slices.Contains(change.Before, c) {
-					continue
-				}
+			for _, c := range change.Written() {
 				ids[c.Value] = true
 				for word := range strings.FieldsFuncSeq(c.Value, isSeparator) {
 					ids[word] = true
@@ -119,7 +116,7 @@ func (t *Tracker) complete(d *Delta, now time.Time, replace func(Row) Row) {
 		change := &d.Changes[i]
 		change.Before, change.After = replace(change.Before), replace(change.After)
 		for _, c := range change.After {
-			key := sighting{id, c}
+			key := sighting{id, c.Bare()}
 			if _, known := t.seen[key]; !known {
 				t.seen[key] = now.Sub(t.began)
 			}

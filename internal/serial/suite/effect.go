@@ -13,9 +13,10 @@ import (
 // Its world has begun at start.
 func EffectOf(changes state.Changes, start, now time.Time) *serial.Effect {
 	e := new(serial.Effect)
+	isTime := func(c state.Cell) bool { return compare.IsTime(c.Value) }
 	for _, d := range changes {
 		for _, c := range d.Changes {
-			if !serial.OnlyRenews(c) || outrunsClock(c, start, now) {
+			if !serial.OnlyRenews(c, isTime, start, now) {
 				add(e, d, c)
 			}
 		}
@@ -27,24 +28,6 @@ func EffectOf(changes state.Changes, start, now time.Time) *serial.Effect {
 		*list = distinct(*list)
 	}
 	return e
-}
-
-// outrunsClock reports whether a change has moved a time further than a renewal can, as when it adds a year to a
-// membership. A renewal sets a time to the present, or moves it ahead by as much as the clock has moved.
-func outrunsClock(c state.Change, start, now time.Time) bool {
-	const margin = 2 * time.Second // for times that are rounded
-	for _, cell := range c.After {
-		was, _ := c.Before.Value(cell.Column)
-		before, after := compare.Times(was, start), compare.Times(cell.Value, start)
-		if len(before) != 1 || len(after) != 1 {
-			continue
-		}
-		isPresent := after[0].Sub(now).Abs() <= margin
-		if moved := after[0].Sub(before[0]); !isPresent && (moved < -margin || moved > now.Sub(start)+margin) {
-			return true
-		}
-	}
-	return false
 }
 
 func add(e *serial.Effect, d *state.Delta, c state.Change) {

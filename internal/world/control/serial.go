@@ -78,8 +78,8 @@ type APIUsage struct {
 
 // Serial is what a world offers to workload.Serial.
 type Serial interface {
-	// Begin returns the variation of a reference, or 0, and how long the work of a request may take.
-	Begin(serial.Workload) (variation int, settle time.Duration)
+	// Begin returns serial.Script.Sequences for a reference, or 0, and how long the work of a request may take.
+	Begin(serial.Workload) (sequences int, settle time.Duration)
 	// Setup and Plan say what the world is to do. It has a script if it is a reference, and otherwise a scenario. Each is
 	// called as late as possible, because worlds can share a snapshot for as long as they have not asked.
 	Setup() []int
@@ -94,6 +94,10 @@ type Serial interface {
 	Stores() map[string][]Store
 	// Unread returns noun phrases for the other places that may have data.
 	Unread() []string
+	// WatchUnseenWrites returns a function that returns the writes of programs to those places from now on.
+	WatchUnseenWrites() func() []serial.UnseenWrite
+	// CallsSinceFault returns how many requests and syncs the programs have made since the first fault began.
+	CallsSinceFault() int
 	// Warnings returns sentences about the calls to outside services that are not compared.
 	Warnings() []string
 

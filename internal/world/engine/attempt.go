@@ -66,7 +66,7 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	}
 	config := p.config
 	config.Start = scenario.start(config.startOf(c))
-	config.ExactTime = config.ExactTime || h.Exact
+	config.ExactTime = config.ExactTime || h.Exact || scenario.beginningTwin().Schedule > 0
 	listenToTLS()
 	p.share()
 
@@ -205,6 +205,7 @@ func (p *program) timeLimit(w *World) (limit time.Duration, ofCase bool) {
 // runTestFunction is the first goroutine of a world.
 func (p *program) runTestFunction(o *outcome, args []string, steered bool) {
 	w := o.world
+	kernel.SetSalt(saltOf(w.serial.beginningTwin()))
 	if !p.config.existing { // then the test's function is ours, and uses none of the program's variables
 		kernel.Group(0).NewVariables(false)
 	}

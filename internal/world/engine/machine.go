@@ -120,6 +120,7 @@ func (w *World) aim(c site.Call) (start, end func()) {
 	w.databases.noteResponse(&c)
 	w.databases.noteRequest(&c)
 	w.suite.noteSuiteCall(&c)
+	w.stores.noteCall(&c)
 	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
 		return nil, nil
 	}

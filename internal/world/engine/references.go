@@ -162,7 +162,9 @@ func caseOfScript(script *serial.Script, c plan.Case) plan.Case {
 		return plan.Case{Given: true, Start: c.Start, Images: c.Images, Scenario: beginningOf(script)}
 	}
 	seed := prng.Seed(0).Name("reference").Num(uint64(script.Variation)).Uint64()
-	return plan.Case{Seed: cmp.Or(script.Seed, seed), Given: true, Start: c.Start, Images: c.Images}
+	return plan.Case{
+		Seed: cmp.Or(script.Seed, seed), Luck: uint64(script.Twin.Schedule), Given: true, Start: c.Start, Images: c.Images,
+	}
 }
 
 // runReference runs a script unless somebody has, and reports whether it has a result.
@@ -192,6 +194,9 @@ func (p *program) resultOf(script serial.Script, c plan.Case) *serial.Reference 
 	if script.Variation > 0 && script.Pair.Test == "" { // the variations of a pair have one beginning
 		shared = nil
 	}
+	if script.Beginning() != (serial.Twin{}) {
+		shared = nil
+	}
 	if result := new(serial.Reference); json.Unmarshal(shared.Run(t), result) == nil {
 		return result
 	}
@@ -217,6 +222,11 @@ func (o *outcome) reference() *serial.Reference {
 	result, mask := o.world.serial.reference, o.world.masking.secrets().Mask
 	if o.world.config.suite != nil {
 		result = o.referenceOfSuite()
+	}
+	if script := o.world.serial.script; result == nil && script != nil && script.Twin.Schedule > 0 {
+		// Some programs need time to pass while they work. The experiment then shows nothing.
+		responses := make([]serial.Response, len(script.Steps)+len(script.Later))
+		return &serial.Reference{Failure: "it fails if work takes no time", Responses: responses}
 	}
 	if result == nil {
 		return nil
@@ -334,12 +344,29 @@ func (s *serialWorld) explainStandIn(f *failure) *failure {
 	return &own
 }
 
+// beginningTwin returns the causes in which a world differs from its variation, from its start on.
+func (s *serialWorld) beginningTwin() serial.Twin {
+	if s.script == nil {
+		return serial.Twin{}
+	}
+	return s.script.Beginning()
+}
+
+// saltOf returns the salt of a twin's random numbers, which is 0 if they stay as they are.
+func saltOf(t serial.Twin) uint64 {
+	if t.Salt == 0 {
+		return 0
+	}
+	return prng.Seed(uint64(t.Salt)).Name("salt").Uint64()
+}
+
 // start returns when a world begins. Each variation of a reference begins on another day, at another
 // hour and minute.
 func (s *serialWorld) start(usual time.Time) time.Time {
-	if s.script == nil || s.script.Pair.Test != "" {
-		return usual
-	}
 	const apart = 25*time.Hour + 7*time.Minute + 11*time.Second
-	return usual.Add(time.Duration(s.script.Variation) * apart)
+	shifts := s.beginningTwin().Shift
+	if s.script != nil && s.script.Pair.Test == "" {
+		shifts += s.script.Variation
+	}
+	return usual.Add(time.Duration(shifts) * apart)
 }

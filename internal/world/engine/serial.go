@@ -55,7 +55,7 @@ type serialControl struct{ w *World }
 
 func (c worldControl) Serial() control.Serial { return serialControl(c) }
 
-func (c serialControl) Begin(listed serial.Workload) (variation int, settle time.Duration) {
+func (c serialControl) Begin(listed serial.Workload) (sequences int, settle time.Duration) {
 	w, s := c.w, &c.w.serial
 	switch {
 	case s.begun:
@@ -80,7 +80,7 @@ func (c serialControl) Begin(listed serial.Workload) (variation int, settle time
 	}
 	w.stores.watchFiles()
 	if s.script != nil {
-		return s.script.Variation, s.script.Settle
+		return s.script.Sequences(), s.script.Settle
 	}
 	return 0, s.scenario.Settle
 }
@@ -214,6 +214,9 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 		if first == nil && w.failsTest() {
 			return
 		}
+		if found.OfReferences && c.seeksOther(found) { // it would keep any run from passing, such as that failure's twin
+			continue
+		}
 		if found.Kind == results.OverlappingResponses {
 			w.Accept(found.Kind,
 				"a warning: the data is right, but a response has seen other work that went on meanwhile")
@@ -228,6 +231,12 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 			first, out.Advice = f, c.adviceOn(found)
 		}
 	}
+}
+
+// seeksOther reports whether the world runs for the sake of another failure than a finding.
+func (c serialControl) seeksOther(found serial.Finding) bool {
+	wanted := c.w.accepted.wanted
+	return wanted != nil && !samebug.ShowsAny(found.Anomalies, wanted.Anomalies)
 }
 
 // failureOf returns the failure for a finding. If the baseline has a part of that, the message begins with the rest.

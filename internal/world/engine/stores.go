@@ -22,6 +22,8 @@ type stores struct {
 	opened  map[string]control.Store   // by node
 	sqlite  []*sqlite.Database
 	writers map[string]bool // the nodes that have written other files; nil unless anybody wants to know
+
+	seenCalls
 }
 
 func (c nodeControl) SetStorage(storage control.Storage) {
@@ -94,7 +96,7 @@ func (c serialControl) Stores() map[string][]control.Store {
 		all[server] = append(all[server], w.stores.opened[n.Name])
 	}
 	for _, d := range c.databases() {
-		if sqlite.Missing() == nil {
+		if sqlite.Missing() == nil || w.serial.spec != nil && !w.serial.spec.IsPair() { // Serial must not pass without it
 			d.Disk = w.nodes.Named(d.Node).Disk()
 			all[d.Node+":/"+d.File] = []control.Store{d}
 		}
@@ -117,7 +119,7 @@ func (c serialControl) Unread() (all []string) {
 		case n.Server || n.IsExternal():
 			all = append(all, n.Name)
 		case writers[n.Name]:
-			all = append(all, "the files of "+n.Name)
+			all = append(all, filesOf(n))
 		}
 	}
 	for _, d := range c.databases() {

@@ -158,14 +158,17 @@ func (s *suiteWorld) canAdopt(named *plan.Scenario, own, other *serial.Script) b
 	case s.first != "" && step.Sent != s.first:
 		return false
 	}
-	return !s.usedVariation || own == nil || other == nil || own.Variation == other.Variation
+	return !s.usedVariation || own == nil || other == nil || own.Variation == other.Variation && own.Twin == other.Twin
 }
 
-func (c suiteControl) Variation() (variation int, draw uint64) {
+func (c suiteControl) Variation() (sequences int, draw uint64) {
 	w := c.w
 	w.suite.usedVariation = true
 	if script := w.serial.script; script != nil {
-		return script.Variation, uint64(script.Variation)
+		if !script.Twin.Anew {
+			kernel.SetSalt(saltOf(script.Twin))
+		}
+		return script.Sequences(), uint64(script.Variation + script.Twin.Schedule)
 	}
 	return 0, prng.Seed(w.suite.seed).Uint64()
 }
@@ -183,7 +186,11 @@ func (c suiteControl) Other() (other *serial.Request) {
 		return nil
 	}
 	kernel.Outside(func() {
-		listing := cmp.Or(c.w.serial.references.lookUp(serial.ListingOf(pair.Test)), new(serial.Reference))
+		script := serial.ListingOf(pair.Test)
+		if own := c.w.serial.script; own != nil {
+			script = own.Listing()
+		}
+		listing := cmp.Or(c.w.serial.references.lookUp(script), new(serial.Reference))
 		if i := slices.IndexFunc(listing.Requests, func(r serial.Request) bool { return r.ID == pair.Other }); i >= 0 {
 			other = &listing.Requests[i]
 		}

@@ -264,7 +264,11 @@ func (w *World) SetDisks(o disk.Options) {
 
 // Rand implements [api.World].
 func (w *World) Rand(name string) *rand.Rand {
-	return rand.New(w.key.Name("rand").Name(name).Stream())
+	key := w.key.Name("rand").Name(name)
+	if salt := saltOf(w.serial.beginningTwin()); salt != 0 {
+		key = key.Num(salt)
+	}
+	return rand.New(key.Stream())
 }
 
 // Run implements [api.World].

@@ -160,25 +160,6 @@ func TestSagaThatCompensates(t *testing.T) {
 	forgetful.test(t, `^partial effect: `)
 }
 
-// welcoming writes a row after an order, if a condition holds.
-func welcoming(condition func(*data) bool) shop {
-	return shop{order: func(db *database, key string) error {
-		if err := db.do(func(d *data) { d.place(key) }); err != nil {
-			return err
-		}
-		return db.do(func(d *data) {
-			if d.Audit == nil && condition(d) {
-				d.Audit = []string{"welcome"}
-			}
-		})
-	}}
-}
-
-func TestDataThatIsMadeOnDemand(t *testing.T) {
-	welcoming(func(*data) bool { return true }).test(t, "")
-	welcoming(func(d *data) bool { return len(d.Orders) == 1 }).test(t, `^partial effect: audit lacks a row`)
-}
-
 func TestRepeatsThatAreHarmless(t *testing.T) {
 	notify := func(db *database, o *order) {
 		if post("http://pay.example/events", "Order", o.ID) == nil {

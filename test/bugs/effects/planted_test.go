@@ -159,6 +159,17 @@ func TestLostRowThatWouldHaveExpired(t *testing.T) {
 		}}.test(t, `^partial effect: audit lacks a row`)
 }
 
+// The next order would write the missing row, but that order may never come.
+func TestLostRowThatAnotherRequestWouldWrite(t *testing.T) {
+	shop{order: func(db *database, key string) error {
+		if err := db.do(func(d *data) { d.place(key) }); err != nil {
+			return err
+		}
+		db.do(func(d *data) { d.Audit = []string{"welcome"} })
+		return nil
+	}}.test(t, `^partial effect: audit lacks a row`)
+}
+
 func TestReservationWithoutItsOrder(t *testing.T) {
 	shop{order: func(db *database, key string) error {
 		if err := db.do(func(d *data) { d.Audit = append(d.Audit, "reserved") }); err != nil {

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 	"strconv"
@@ -56,6 +57,17 @@ func (c *Call) OnlyReads() bool {
 		return !c.Commits()
 	}
 	return c.Kind == Request && c.Head[0] == '*' && protocol.Redis(c.command()) == protocol.Reads
+}
+
+// Consumes reports whether the protocol of a call shows that a program takes messages from a broker: it fetches from
+// Kafka, or gets a message of NATS.
+func (c *Call) Consumes() bool {
+	const fetch = 1 // API key
+	if c.Kind == Receive {
+		return bytes.HasPrefix(c.Head[:], []byte("MSG ")) || bytes.HasPrefix(c.Head[:], []byte("HMSG "))
+	}
+	key, isKafka := c.kafkaKey()
+	return c.Kind == Request && isKafka && key == fetch
 }
 
 // command returns the first word of a request, in lower case. It passes over the lengths and single letters that

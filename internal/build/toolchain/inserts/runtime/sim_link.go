@@ -279,6 +279,7 @@ func sysrand_simFill(b []byte) bool {
 	for i := range b {
 		if i%8 == 0 {
 			x, _ = simRand()
+			x ^= simSalt()
 		}
 		b[i] = byte(x >> (i % 8 * 8))
 	}

@@ -22,6 +22,7 @@ var simOffers = []simOffer{
 	{"runtime.simValue", simValue},
 	{"runtime.simCurrent", simCurrent},
 	{"runtime.simStatus", simStatus},
+	{"runtime.simSetSalt", simSetSalt},
 	{"runtime.simWaitIdle", simWaitIdle},
 	{"runtime.simUnmarked", simUnmarked},
 	{"runtime.simMarked", simMarked},

@@ -26,6 +26,22 @@ func simRand() (uint64, bool) {
 	return 0, false
 }
 
+// simSetSalt gives the current world's programs other random numbers from now on, unless salt is 0.
+func simSetSalt(salt uint64) { simMustWorld("SetSalt").salt = salt }
+
+// simSalt returns the bits to flip in the number that the goroutine has just drawn for its program. The goroutine's own
+// numbers stay as they are, and so does the schedule. The order of maps counts as a part of that, so maps_rand flips the
+// bits back.
+//
+//go:nosplit
+func simSalt() uint64 {
+	gp := getg()
+	if b := gp.bubble; b != nil && b.sim.on && b.sim.salt != 0 && gp.sim.apart == 0 {
+		return simMix(gp.sim.rand ^ b.sim.salt)
+	}
+	return 0
+}
+
 // maps_simSeed returns the seed of a new map's hashes. It decides which keys come before which.
 // In a world it follows from the goroutine's random numbers, without drawing one. Outside it is
 // always the same, for worlds walk such maps, too.

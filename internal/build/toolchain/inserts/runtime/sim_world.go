@@ -36,6 +36,7 @@ type simWorld struct {
 	redraw     uint64                  // luck from step redrawFrom on
 	redrawFrom uint64
 	luck       uint64 // enters all decisions of goroutines
+	salt       uint64 // changes the random numbers that programs get; see simSalt
 
 	begun     unsafe.Pointer // package-level variables of the test's function when it begins
 	beginning bool           // their packages are being initialized

@@ -1,0 +1,143 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// A word is an id or a time only if a twin of its run has another one in its place. A word that differs between runs,
+// but that all twins have, follows from the schedule or from the timing. No pattern hides that.
+
+// patternOf returns the pattern of some samples, and reports whether it covers all words that vary between them.
+func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
+	p.constant = make(map[string]bool)
+	varying, unexplained := make(map[string]bool), make(map[string]bool)
+	for _, samples := range groups {
+		p.hasUnixTimes = p.hasUnixTimes || l.movesWithClock(samples)
+		withoutCause := wordsOfAllTwins(samples)
+		for word, n := range samplesByWord(samples) {
+			switch {
+			case l.counted[word]:
+				varying[word] = true
+			case n < len(samples) && withoutCause[word]:
+				unexplained[word] = true
+			case n < len(samples):
+				varying[word] = true
+			case n > 1:
+				p.constant[word] = true
+			}
+		}
+	}
+	coversAll = len(unexplained) == 0
+	amounts := amountsIn(groups)
+	for word := range varying {
+		delete(p.constant, word)
+		switch {
+		case p.isTime(word, l.Start):
+		case l.counted[word], l.keyValues[word] && len(word) >= minIDLen, isUnique(word) && !amounts[word]:
+			length := max(len(word)*3/4, minIDLen) // another run may draw a shorter one
+			p.idLength = min(cmp.Or(p.idLength, length), length)
+		default:
+			coversAll = false
+		}
+	}
+	for word := range unexplained {
+		p.constant[word] = true
+	}
+	return p, coversAll
+}
+
+// wordsOfAllTwins returns the words that the original of a group has in common with each of its twins.
+func wordsOfAllTwins(samples []sample) map[string]bool {
+	own := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.role == variation })
+	common := make(map[string]bool)
+	if len(own) < 2 || own[0].role != original {
+		return common
+	}
+	for word, n := range samplesByWord(own) {
+		common[word] = n == len(own)
+	}
+	return common
+}
+
+// samplesByWord counts how many of some samples have each word.
+func samplesByWord(samples []sample) map[string]int {
+	counts := make(map[string]int)
+	for _, s := range samples {
+		seen := make(map[string]bool)
+		for v := range s.values {
+			for _, word := range words(v.text) {
+				seen[word] = true
+			}
+		}
+		for word := range seen {
+			counts[word]++
+		}
+	}
+	return counts
+}
+
+// amountsIn returns the numbers that have replaced another number. If their start is random, they are still no ids.
+func amountsIn(groups [][]sample) map[string]bool {
+	amounts := make(map[string]bool)
+	for _, s := range slices.Concat(groups...) {
+		for v := range s.values {
+			amounts[v.text] = amounts[v.text] || v.isAmount()
+		}
+	}
+	return amounts
+}
+
+// movesWithClock reports whether the numbers of a twin are ahead of the original's by about as much as its clock is.
+func (l *learner) movesWithClock(samples []sample) bool {
+	const rounding = 24 * time.Hour
+	if samples[0].role != original {
+		return false
+	}
+	first := l.latestUnixTime(samples[0])
+	return slices.ContainsFunc(samples, func(s sample) bool {
+		if s.role != twin || first.IsZero() {
+			return false
+		}
+		moved := l.latestUnixTime(s).Sub(first)
+		return moved > 0 && moved <= s.began.Sub(samples[0].began)+rounding
+	})
+}
+
+// latestUnixTime returns the zero time if no number of a sample could be one.
+func (l *learner) latestUnixTime(s sample) (latest time.Time) {
+	for v := range s.values {
+		for _, word := range words(v.text) {
+			if !isNumber(word) {
+				continue
+			}
+			if at, ok := parseTime(word, l.Start); ok && at.After(latest) {
+				latest = at
+			}
+		}
+	}
+	return latest
+}
+
+// minIDLen is the length below which two runs would often draw the same value.
+const minIDLen = 5
+
+// isUnique reports whether a word is too unlikely to be drawn twice. It masks nothing. It only says whether a word that
+// is known to be random can be followed from row to row, and has to keep its length. A code of four digits or a random
+// name can't.
+func isUnique(word string) bool {
+	const longNumber, longWord = 9, 12
+	switch {
+	case len(word) < minIDLen:
+		return false
+	case isNumber(word):
+		return len(word) >= longNumber && !strings.Contains(word, ".")
+	case strings.ContainsFunc(word, unicode.IsDigit):
+		return true
+	}
+	hasOneCase := word[1:] == strings.ToLower(word[1:]) || word == strings.ToUpper(word)
+	return !hasOneCase || len(word) >= longWord
+}

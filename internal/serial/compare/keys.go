@@ -1,0 +1,196 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// An id may be a part of a name: the key of an object in JSON, or a segment in the path of an outside request. No other
+// run has such a column or such a table. So wherever a twin has other names than its original, the names become values,
+// as in the table "PUT search.example/docs/*" and the column "cards.*.key".
+
+// A stem is what comes before a part of a name. It is the beginning of a table's name within a server, or an object
+// within a table.
+type stem struct{ scope, text string }
+
+// keyedNames has the stems after which names are data, each with the parts that are the same in all runs.
+type keyedNames map[stem]map[string]bool
+
+func (k keyedNames) isKey(s stem, part string) bool { return k[s] != nil && !k[s][part] }
+
+func (k keyedNames) add(s stem, part string) {
+	if k[s] == nil {
+		k[s] = make(map[string]bool)
+	}
+	k[s][part] = true
+}
+
+// pathColumn has what a star in the name of a table stands for. The fakes of outside services have it too.
+const pathColumn = "(path)"
+
+// learnKeys finds the names that are data, and returns the groups with those names as values.
+func (m *Model) learnKeys(groups []Group) []Group {
+	const maxDepth = 4 // of names that are data within others
+	m.keys = make(keyedNames)
+	for range maxDepth {
+		found := m.findKeys(groups)
+		if len(found) == len(m.keys) {
+			break
+		}
+		m.keys = found
+	}
+	groups = slices.Clone(groups)
+	for i, g := range groups {
+		groups[i].Runs, groups[i].Twins, groups[i].Anew = m.allWithKeys(g.Runs), m.allWithKeys(g.Twins), m.WithKeys(g.Anew)
+	}
+	return groups
+}
+
+func (m *Model) allWithKeys(runs []state.Changes) (all []state.Changes) {
+	for _, run := range runs {
+		all = append(all, m.WithKeys(run))
+	}
+	return all
+}
+
+// findKeys returns the stems after which a twin lacks a part of its original, and has another one instead.
+func (m *Model) findKeys(groups []Group) keyedNames {
+	constant, replaced := make(keyedNames), make(keyedNames)
+	for _, g := range groups {
+		if g.Twins == nil {
+			continue
+		}
+		own := m.partsOf(g.Runs[0])
+		twins := make([]keyedNames, len(g.Twins))
+		for i, run := range g.Twins {
+			twins[i] = m.partsOf(run)
+		}
+		for s, parts := range own {
+			for part := range parts {
+				lacking := slices.IndexFunc(twins, func(other keyedNames) bool { return !other[s][part] })
+				if lacking < 0 {
+					constant.add(s, part)
+				} else if hasMore(twins[lacking][s], parts) {
+					replaced.add(s, part)
+				}
+			}
+		}
+	}
+	found := make(keyedNames)
+	for s, parts := range replaced {
+		if hasMore(parts, constant[s]) { // otherwise some work was only not done yet
+			constant.add(s, state.KeyField)
+			found[s] = constant[s]
+		}
+	}
+	return found
+}
+
+func hasMore(own, others map[string]bool) bool {
+	for part := range own {
+		if !others[part] {
+			return true
+		}
+	}
+	return false
+}
+
+// partsOf returns the parts of all names in a run, by their stems.
+func (m *Model) partsOf(run state.Changes) keyedNames {
+	parts := make(keyedNames)
+	note := func(s stem, part string) bool {
+		parts.add(s, part)
+		return m.keys.isKey(s, part)
+	}
+	for _, d := range run {
+		withKeys(d, note)
+	}
+	return parts
+}
+
+// WithKeys returns some changes with the names that are data as values.
+func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
+	if len(m.keys) == 0 {
+		return run
+	}
+	byID := make(map[string]*state.Delta)
+	for _, d := range run {
+		d = withKeys(d, m.keys.isKey)
+		if same := byID[d.ID()]; same != nil {
+			same.Changes, same.Rows = append(same.Changes, d.Changes...), append(same.Rows, d.Rows...)
+		} else {
+			byID[d.ID()] = d
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
+	keyed := &state.Delta{Table: d.Table, Began: d.Began}
+	keyed.Name, keyed.Rows = nameWithKeys(d, isKey), nil
+	convert := func(row state.Row) (state.Row, []int) {
+		row, from := row.WithKeys(func(object, field string) bool { return isKey(stem{keyed.ID(), object}, field) })
+		if _, hasPath := row.Value(pathColumn); row == nil || hasPath || keyed.Name == d.Name {
+			return row, from
+		}
+		return append(row, state.Cell{Column: pathColumn, Value: d.Name[pathStart(d.Name):]}), append(from, 0)
+	}
+	for _, row := range d.Rows {
+		row, _ = convert(row)
+		keyed.Rows = append(keyed.Rows, row)
+	}
+	for _, c := range d.Changes {
+		var own state.Change
+		var from []int
+		own.Before, _ = convert(c.Before)
+		own.After, from = convert(c.After)
+		seen := append(slices.Clip(c.Seen), 0) // a row may have no cell but its path
+		for _, i := range from {
+			own.Seen = append(own.Seen, seen[i])
+		}
+		keyed.Changes = append(keyed.Changes, own)
+	}
+	return keyed
+}
+
+func pathStart(name string) int { return max(strings.IndexByte(name, '/'), 0) }
+
+// nameWithKeys returns the name of a table with a star for each part that is data.
+func nameWithKeys(d *state.Delta, isKey func(stem, string) bool) (name string) {
+	if d.Origin != state.Stored { // the test has named it
+		return d.Name
+	}
+	parts := splitName(d.Name)
+	actual := parts
+	if d.Sent && d.Changes != nil { // its store may have put some stars there already
+		path, _ := d.Changes[0].After.Value(pathColumn)
+		if own := splitName(d.Name[:pathStart(d.Name)] + path); len(own) == len(parts) {
+			actual = own
+		}
+	}
+	for i, part := range parts {
+		text := strings.TrimRight(part, separators)
+		if isKey(stem{d.Server + "/" + d.Database, name}, strings.TrimRight(actual[i], separators)) {
+			part = "*" + part[len(text):]
+		}
+		name += part
+	}
+	return name
+}
+
+const separators = "/:"
+
+// splitName splits the name of a table after each separator.
+func splitName(name string) (parts []string) {
+	for name != "" {
+		end := strings.IndexAny(name, separators) + 1
+		if end == 0 {
+			end = len(name)
+		}
+		parts, name = append(parts, name[:end]), name[end:]
+	}
+	return parts
+}

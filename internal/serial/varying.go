@@ -1,0 +1,171 @@
+package serial
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/compare"
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// The same requests may leave different data even without faults. A model has to mask that, so the more often a race
+// occurs, the more surely it would be hidden. This file finds out why a place varies, by changing one cause at a time.
+
+// A cause is why a place varies between references.
+type cause int
+
+const (
+	bytesOrClock cause = iota // as with a short code, or the day of the week
+	elapsedTime               // it is a duration that the program has measured
+	schedule                  // it is a race
+	unknownCause
+)
+
+const (
+	// exactSchedules is how many runs show whether the order of goroutines matters.
+	exactSchedules = 4
+	// furtherTwins is how many each variation gets before an alarm. A random choice between two values survives all of
+	// them in fewer than one of a thousand tests.
+	furtherTwins = 3
+)
+
+// An experiment is about one place, and the variations of one script.
+type experiment struct {
+	*judge
+	place compare.Place
+	same  []Script
+}
+
+// valuesIn returns what a script has left in the place, as one text.
+func (e experiment) valuesIn(script Script) string {
+	at := func(stage Stage) string {
+		return strings.Join(e.model.ValuesAt(e.place, e.result(script, stage)), ", ")
+	}
+	if last := at(AfterHours); last != "" || script.Ending == Brief {
+		return last
+	}
+	return at(AfterMinutes) // its rows have expired
+}
+
+// valuesInAll returns the different values of some scripts.
+func (e experiment) valuesInAll(scripts []Script) (values []string) {
+	e.need(scripts...)
+	for _, script := range scripts {
+		if e.reference(script).Failure == "" {
+			values = append(values, e.valuesIn(script))
+		}
+	}
+	return distinct(values)
+}
+
+// changesIn reports whether any of some twins of a script has other values than that script.
+func (e experiment) changesIn(script Script, twins ...Script) bool {
+	return len(e.valuesInAll(append([]Script{script}, twins...))) > 1
+}
+
+// cause returns why the variations differ, and for a race its different values. The cheap experiments come first.
+func (e experiment) cause() (_ cause, values []string) {
+	first := e.same[0]
+	if e.changesIn(first, e.twinsOf(e.same)...) {
+		return bytesOrClock, nil
+	}
+	var exact []Script
+	for n := range exactSchedules {
+		exact = append(exact, first.twin(Twin{Schedule: n + 1}))
+	}
+	values = e.valuesInAll(exact)
+	if len(values) == 1 && e.isWithoutTime(values[0]) {
+		return elapsedTime, nil
+	}
+	for n := range furtherTwins {
+		for _, script := range e.same {
+			if e.changesIn(script, script.twin(Twin{Salt: n + 2, Shift: n + 2})) {
+				return bytesOrClock, nil
+			}
+		}
+	}
+	if len(values) > 1 {
+		return schedule, values
+	}
+	return unknownCause, nil
+}
+
+// isWithoutTime reports whether a value is what a duration becomes when work takes no time. The result of a race that
+// needs delays is instead one that some variation has too.
+func (e experiment) isWithoutTime(value string) bool {
+	if e.place.Column == "" || e.place.IsLink || value == "" {
+		return false
+	}
+	isZero := strings.ContainsRune(value, '0') && !strings.ContainsAny(value, "123456789")
+	return isZero || !slices.Contains(e.valuesInAll(e.same), value)
+}
+
+// varyingPlaces returns a finding for each of some places that a race changes, or whose cause is unknown.
+func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecked []blindSpot) {
+	for _, p := range places {
+		i := slices.IndexFunc(j.varied, func(same []Script) bool { return len(experiment{j, p, same}.valuesInAll(same)) > 1 })
+		if i < 0 {
+			continue
+		}
+		switch cause, values := (experiment{j, p, j.varied[i]}).cause(); {
+		case cause == schedule:
+			races = append(races, j.raceIn(p, values))
+		case cause != unknownCause:
+		case p.Column == "": // each number of rows has its own reference, so nothing is masked
+		case p.Table.Origin == state.Response, p.Table.Origin == state.Read && j.history.Scenario.Stored: // it is no write
+		default:
+			unchecked = append(unchecked, blindSpot{
+				difference: differenceIn(p), entry: nameOf(p),
+				what: nameOf(p) + " differs between runs without faults, although it is no id, time or duration, " +
+					"so a wrong value would go unnoticed",
+			})
+		}
+	}
+	return races, unchecked
+}
+
+func nameOf(p compare.Place) string { return strings.TrimSuffix(p.Table.Name+"."+p.Column, ".") }
+
+func differenceIn(p compare.Place) plan.Difference {
+	if p.Column == "" {
+		return differencesOf(p.Table.Name, nil, false)[0]
+	}
+	return differencesOf(p.Table.Name, []string{p.Column}, false)[0]
+}
+
+// raceIn returns the finding for a place that has different values in different schedules.
+func (j *judge) raceIn(p compare.Place, values []string) Finding {
+	anomaly := j.Anomaly(results.NoSerialOrder, j.history.Scenario, false)
+	anomaly.Client = plan.SawAccepted
+	one, other := source.Apart(values[0], values[1], maxValueLen)
+	what := fmt.Sprintf("%s is %s in one schedule and %s in another", nameOf(p), orNull(one), orNull(other))
+	switch {
+	case p.IsLink:
+		what = nameOf(p) + " refers to one row in one schedule, and to another row in another"
+	case p.Column == "":
+		what = fmt.Sprintf("%s gains %s rows in one schedule and %s in another", nameOf(p), one, other)
+	}
+	return Finding{
+		Kind: results.NoSerialOrder, Signature: []string{nameOf(p)}, OfReferences: true,
+		Anomalies: []plan.Anomaly{anomaly.Adding(differenceIn(p))},
+		Headline:  what + ", even without faults and one request at a time",
+		Remark: "Neither the random bytes nor the clock change it, but only the order of goroutines or of a map, " +
+			"so it is a race within the work of one request.",
+		Advice: results.Advice{Options: []string{optionToIgnore(nameOf(p))}},
+	}
+}
+
+func orNull(value string) string {
+	if value == "" {
+		return "NULL"
+	}
+	return value
+}
+
+func optionToIgnore(entries ...string) string {
+	return "If that does not matter, add to workload.Serial: " + results.IgnoreLine(entries)
+}
