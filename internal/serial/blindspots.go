@@ -36,6 +36,13 @@ func (s *Spec) blindSpots(h History, v Verdict) []Finding {
 	} else if j := s.decidingJudge(h); j != nil {
 		races, spots = j.varyingPlaces(j.furtherPlaces())
 	}
+	if h.LostLogin {
+		spots = append(spots, blindSpot{
+			difference: plan.Difference{How: plan.Message, Where: noLogin},
+			what:       "a fault has ended the client's login, so the GET requests and the final request have shown nothing",
+			remedy:     "Log in by HTTP.Send in Connect, with a request that works a second time too.",
+		})
+	}
 	return s.findingsOf(h, races, spots)
 }
 
@@ -81,10 +88,10 @@ func (j *judge) furtherPlaces() []compare.Place {
 
 // findingsOf returns the races, and a finding for each blind spot that is no such race.
 func (s *Spec) findingsOf(h History, races []Finding, spots []blindSpot) (all []Finding) {
-	var reported []plan.Difference
+	var reported []string
 	add := func(f Finding) {
-		if d := f.Anomalies[0].Differences[0]; !slices.Contains(reported, d) {
-			reported = append(reported, d)
+		if where := f.Anomalies[0].Differences[0].Where; !slices.Contains(reported, where) {
+			reported = append(reported, where)
 			all = append(all, f)
 		}
 	}
@@ -92,7 +99,7 @@ func (s *Spec) findingsOf(h History, races []Finding, spots []blindSpot) (all []
 		add(f)
 	}
 	for _, spot := range spots {
-		anomaly := s.Anomaly(results.UncheckedWrite, h.Scenario, false)
+		anomaly := plan.Anomaly{Kind: results.UncheckedWrite, Request: s.subjects(h.Scenario)[0]}
 		f := Finding{
 			Kind: results.UncheckedWrite, Headline: spot.what, Remark: spot.remedy, OfReferences: true,
 			Signature: []string{spot.difference.Where}, Anomalies: []plan.Anomaly{anomaly.Adding(spot.difference)},
@@ -150,7 +157,11 @@ func (j *judge) readsOwnData() bool {
 }
 
 // These name the checks that can't be made. Baselines store them.
-const noEffect, noRecoveryCheck = "it has no effect that is compared", "the recovery of its workers is not checked"
+const (
+	noEffect        = "it has no effect that is compared"
+	noRecoveryCheck = "the recovery of its workers is not checked"
+	noLogin         = "the client can't log in again"
+)
 
 // missingChecks returns the checks that the world of a history could not make.
 func (j *judge) missingChecks(h History) []blindSpot {

@@ -52,7 +52,7 @@ func (j *judge) unnoticedDamage() (spots []blindSpot) {
 		if hasty.explaining(damaged, hasty.diff) == nil && j.explaining(damaged, j.diff) == nil {
 			continue
 		}
-		spot := blindSpot{entry: name}
+		spot := blindSpot{remedy: "It can't be told from what varies without faults, or from what the program writes by itself."}
 		if d.column == "" {
 			spot.difference = differencesOf(d.table.Name, nil, true)[0]
 			spot.what = fmt.Sprintf("if a row that %s changes in %s %s, the test passes", j.subject(), name, d.effect)
@@ -60,7 +60,6 @@ func (j *judge) unnoticedDamage() (spots []blindSpot) {
 			spot.difference = differencesOf(d.table.Name, []string{d.column}, false)[0]
 			spot.what = fmt.Sprintf("if what %s writes to %s %s, the test passes", j.subject(), name, d.effect)
 		}
-		spot.remedy = "It can't be told from what varies without faults, or from what the program writes by itself."
 		spots = append(spots, spot)
 	}
 	return spots
@@ -120,30 +119,14 @@ func (own ownership) damagesOf(table *state.Delta, c state.Change, row *compare.
 	case c.Before == nil:
 		return []damage{{effect: "is lost"}, {effect: "is there twice", others: []state.Change{c, c}}}
 	}
-	columns := state.Columns(c.Written(), state.Change{Before: c.After, After: c.Before}.Written())
+	columns := c.Columns()
 	if len(columns) == 0 && own.updates(table, c, "") { // its values have only moved within their lists
 		return []damage{{effect: "stays as it was"}}
 	}
 	for _, column := range columns {
 		if own.updates(table, c, column) {
-			all = append(all, damage{column: column, effect: "is lost", others: []state.Change{undone(c, column)}})
+			all = append(all, damage{column: column, effect: "is lost", others: []state.Change{c.WithColumnOf(c.Before, column)}})
 		}
 	}
 	return all
-}
-
-// undone returns an update in which one column keeps its earlier values.
-func undone(c state.Change, column string) state.Change {
-	damaged := state.Change{Before: c.Before, After: state.Row{}}
-	for i, cell := range c.After {
-		if cell.Column != column {
-			damaged.After, damaged.Seen = append(damaged.After, cell), append(damaged.Seen, c.Seen[i])
-		}
-	}
-	for _, cell := range c.Before {
-		if cell.Column == column {
-			damaged.After, damaged.Seen = append(damaged.After, cell), append(damaged.Seen, c.LastSeen())
-		}
-	}
-	return damaged
 }

@@ -25,6 +25,8 @@ type History struct {
 	Interruptions int
 	// Deadlocked is a server that has broken a deadlock, or "". It is only set if [Workload.MayBeDueToDeadlock] holds.
 	Deadlocked string
+	// LostLogin says that the client was logged out, unlike in the references, and could not log in again.
+	LostLogin bool
 	// Results has the results of the GET requests at the very end, if a verdict has asked for them.
 	Results state.Changes
 	// Retry is nil unless a client has sent its failed request again in the very end.

@@ -206,6 +206,18 @@ func (s *Spec) IsRight(h History, r Reading) (bool, []Script) {
 	})
 }
 
+// HasMoreResults reports whether all serial orders of a history have the result of a GET request that some results lack.
+func (s *Spec) HasMoreResults(h History, at Stage, results state.Changes) (bool, []Script) {
+	return ask(s, func(*profile) bool {
+		isMissing := func(d *state.Delta) bool {
+			return !slices.ContainsFunc(results, func(own *state.Delta) bool { return own.Name == d.Name })
+		}
+		return !slices.ContainsFunc(s.newJudge(h, at, quick).allowed, func(o order) bool {
+			return !slices.ContainsFunc(s.reference(o.script).Changes[at].Only(state.Read), isMissing)
+		})
+	})
+}
+
 // FinalOutcome returns the outcome that the final request with some index has in all serial orders of a history. It
 // is Conflict if they differ, and Unknown if one of them gets no definite response either.
 func (s *Spec) FinalOutcome(h History, index int) (Outcome, []Script) {

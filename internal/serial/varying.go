@@ -143,11 +143,13 @@ func (j *judge) raceIn(p compare.Place, values []string) Finding {
 	anomaly.Client = plan.SawAccepted
 	one, other := source.Apart(values[0], values[1], maxValueLen)
 	what := fmt.Sprintf("%s is %s in one schedule and %s in another", nameOf(p), orNull(one), orNull(other))
+	options := []string{optionToIgnore(nameOf(p))}
 	switch {
 	case p.IsLink:
 		what = nameOf(p) + " refers to one row in one schedule, and to another row in another"
 	case p.Column == "":
-		what = fmt.Sprintf("%s gains %s rows in one schedule and %s in another", nameOf(p), one, other)
+		what = fmt.Sprintf("the number of new rows in %s is %s in one schedule and %s in another", nameOf(p), one, other)
+		options = nil // an entry for the table would hide its ordinary rows too
 	}
 	return Finding{
 		Kind: results.NoSerialOrder, Signature: []string{nameOf(p)}, OfReferences: true,
@@ -155,7 +157,7 @@ func (j *judge) raceIn(p compare.Place, values []string) Finding {
 		Headline:  what + ", even without faults and one request at a time",
 		Remark: "Neither the random bytes nor the clock change it, but only the order of goroutines or of a map, " +
 			"so it is a race within the work of one request.",
-		Advice: results.Advice{Options: []string{optionToIgnore(nameOf(p))}},
+		Advice: results.Advice{Options: options},
 	}
 }
 

@@ -95,9 +95,11 @@ func (c *HTTP) Send(ctx context.Context, all ...string) error {
 	}
 	value := fmt.Sprint("value-", 100_000_000+number)
 	for _, text := range all {
-		if err := c.send(ctx, requests.Parse(requests.WithValue(text, value)), true); err != nil {
+		r := requests.Parse(requests.WithValue(text, value))
+		if err := c.send(ctx, r, true); err != nil {
 			return err
 		}
+		c.noteSent(r)
 	}
 	return nil
 }

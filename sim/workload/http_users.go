@@ -22,6 +22,8 @@ type people struct {
 	loggedIn bool
 	logins   []string
 	users    []*HTTP // see HTTP.As
+	// sent has the first requests of Send that were accepted.
+	sent []requests.Request
 }
 
 // As returns the client of another user, who has cookies and a Header of their own. A request is sent by that client if
@@ -99,6 +101,20 @@ func (c *HTTP) noteLogins(texts []string) {
 	defer all.mu.Unlock()
 	all.loggedIn = true
 	all.logins = slices.Concat(all.logins, paths)
+}
+
+// noteSent is told of each request of Send that was accepted.
+func (c *HTTP) noteSent(r requests.Request) {
+	const maxSent = 100 // a login comes early, and other workloads may call Send all the time
+	r.User = cmp.Or(r.User, c.user)
+	kernel.Aside(func() {
+		all := c.shared()
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		if len(all.sent) < maxSent {
+			all.sent = append(all.sent, r)
+		}
+	})
 }
 
 // known returns the answers that have names. The result never changes.

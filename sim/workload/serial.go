@@ -19,7 +19,7 @@ import (
 //		workload.System[*workload.HTTP]{Servers: []string{stack.URL("api")}, Connect: workload.ConnectHTTP},
 //		workload.Serial[*workload.HTTP]{Requests: []string{`POST /orders {"sku": "mug"}`, "GET /products"}})
 //
-// It compares the responses, the rows of PostgreSQL, MySQL and SQLite, the objects in S3, mail, the requests to an
+// It compares the responses, the data of PostgreSQL, MySQL, SQLite and Redis, the objects in S3, mail, the requests to an
 // outside API, and what the listed GET requests return afterwards. It learns from runs without faults which values
 // are times and generated ids, in which state each request does its work, and which scheduled jobs follow it. The
 // properties are:
@@ -34,6 +34,7 @@ import (
 //   - "failing request": a listed request is not accepted even without faults.
 //   - "order matters": two actions with Commutes leave other data in the other order.
 //   - "unfinished request": a request that got an error is half done, until the client's retry completes it.
+//   - "unchecked write": the test would not notice if some write went wrong.
 //   - "overlapping responses": only a response differs, since other work went on meanwhile. This is a warning.
 //
 // To fail only for new findings, run the test once with -sim.baseline=update, and commit the file that this writes.

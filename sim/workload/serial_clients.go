@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/requests"
 	"github.com/terrella-go/terrella/internal/serial/state"
@@ -32,6 +33,8 @@ type serialClients[C any] struct {
 
 	// login is nil unless C is *HTTP. All clients use it, since a race needs one user twice.
 	login *HTTP
+	// loggedOut says that the latest call of Get has met a request that the client may not send.
+	loggedOut bool
 	// forFinal has the responses of the setup for the final request, and forOthers all others. The run's lock guards them.
 	forFinal, forOthers responses
 }
@@ -243,7 +246,11 @@ func (s *serialClients[C]) exchange(
 		return reply{}, unsent{err}
 	}
 	var out reply
-	if got.Location != nil && !s.listed[input.Action].Reads {
+	isRead := s.listed[input.Action].Reads
+	if isRead && got.Location != nil && !got.LoggedIn && c.isLoginPage(got.Journey) {
+		return reply{}, checker.Failed(&statusError{http.StatusUnauthorized, "it is redirected to the login"})
+	}
+	if got.Location != nil && !isRead {
 		out.redirect.To = requests.PageShape(got.Location.RequestURI())
 		out.redirect.ToLogin = c.isLoginPage(got.Journey)
 	}
@@ -296,6 +303,7 @@ func (s *serialClients[C]) Get() (all state.State) {
 		_, has := s.known(serial.Main).answers[s.actions[action].Name]
 		return !has
 	}
+	s.loggedOut = false
 	for i, r := range s.listed {
 		if !r.Reads || slices.ContainsFunc(r.Needs, unanswered) {
 			continue
@@ -305,7 +313,9 @@ func (s *serialClients[C]) Get() (all state.State) {
 		if err != nil {
 			t.Rows = []state.Row{state.Row{}.With(serial.StatusColumn, strconv.Itoa(statusOf(err)))}
 		}
-		if !isLoggedOut(err) {
+		if isLoggedOut(err) {
+			s.loggedOut = true
+		} else {
 			all = append(all, t)
 		}
 	}

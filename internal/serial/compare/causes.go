@@ -17,17 +17,24 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 	varying, unexplained := make(map[string]bool), make(map[string]bool)
 	for _, samples := range groups {
 		p.hasUnixTimes = p.hasUnixTimes || l.movesWithClock(samples)
-		withoutCause := wordsOfAllTwins(samples)
-		for word, n := range samplesByWord(samples) {
+		counts := samplesByWord(samples)
+		inTwins, twins := wordsOfTwins(samples)
+		hasUnexplained := false
+		for word, n := range inTwins {
+			if n == twins && counts[word] < len(samples) && !l.counted[word] {
+				unexplained[word], hasUnexplained = true, true
+			}
+		}
+		for word, n := range counts {
 			switch {
 			case l.counted[word]:
 				varying[word] = true
-			case n < len(samples) && withoutCause[word]:
-				unexplained[word] = true
-			case n < len(samples):
+			case n == len(samples):
+				p.constant[word] = p.constant[word] || n > 1
+			case unexplained[word]:
+			case hasUnexplained && inTwins[word] == 0: // a variation may have it in the place of the unexplained word
+			default:
 				varying[word] = true
-			case n > 1:
-				p.constant[word] = true
 			}
 		}
 	}
@@ -50,17 +57,14 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 	return p, coversAll
 }
 
-// wordsOfAllTwins returns the words that the original of a group has in common with each of its twins.
-func wordsOfAllTwins(samples []sample) map[string]bool {
+// wordsOfTwins is samplesByWord for the original of a group and its twins, and also returns how many those are. It
+// returns nothing unless there are both.
+func wordsOfTwins(samples []sample) (counts map[string]int, all int) {
 	own := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.role == variation })
-	common := make(map[string]bool)
 	if len(own) < 2 || own[0].role != original {
-		return common
+		return nil, 0
 	}
-	for word, n := range samplesByWord(own) {
-		common[word] = n == len(own)
-	}
-	return common
+	return samplesByWord(own), len(own)
 }
 
 // samplesByWord counts how many of some samples have each word.

@@ -99,12 +99,13 @@ func Learn(o Options, groups []Group) *Model {
 	l.addSeededIDs()
 	l.learnColumns()
 	l.learnCells()
+	m.masked = make(map[*state.Delta]rows)
 	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks} {
 		for _, g := range groups {
 			learn(g)
 		}
 	}
-	m.masked = make(map[*state.Delta]rows)
+	clear(m.masked) // some ids are no longer followed
 	return m
 }
 

@@ -76,7 +76,7 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 	if at == serial.AfterFinal && c.history.Scenario.Stored { // the last stage will tell, when caches have expired
 		return true
 	}
-	results := c.readResults()
+	results := c.readResultsLoggedIn(at)
 	c.latest.Changes = append(c.latest.Changes, results...)
 	return results == nil || holds()
 }
@@ -143,7 +143,7 @@ func (c *check) retryInTheEnd(failed serial.Call) bool {
 	c.inside.Mark(faults.Retrying)
 	retry := new(serial.Retry)
 	for range tries {
-		retry.Call = c.call(c.history.Scenario, 0, failed.Input, failed.Step)
+		retry.Call = c.callAgain(failed)
 		time.Sleep(c.settle)
 		if !retry.Call.Outcome.IsOpen() {
 			break
@@ -203,7 +203,11 @@ func (c *check) sendFinal(final serial.Input, usual serial.Outcome) bool {
 	c.inside.Mark(faults.Resuming)
 	var last serial.Call
 	attempt := func() (works bool) {
-		last = c.call(sc, 0, final, len(sc.Steps))
+		if usual == serial.Accepted {
+			last = c.callLoggedIn(final, len(sc.Steps))
+		} else {
+			last = c.call(sc, 0, final, len(sc.Steps))
+		}
 		c.history.Calls = append(c.history.Calls, last)
 		if last.Outcome == serial.Unknown && usual == serial.Accepted {
 			usual = serial.Conflict // it may have worked, and then the next attempt may be refused
@@ -213,10 +217,6 @@ func (c *check) sendFinal(final serial.Input, usual serial.Outcome) bool {
 			usual == serial.Conflict && definite
 	}
 	if c.repeat(attempt) {
-		if last.LoggedOut && usual == serial.Accepted {
-			c.warn("some faults end the client's login, " +
-				"so the final request and the GET requests have shown nothing after those")
-		}
 		return true
 	}
 	failed, at := last, time.Since(c.healed)
@@ -243,10 +243,6 @@ func (c *check) sendFinal(final serial.Input, usual serial.Outcome) bool {
 func (c *check) failToRecover(waited time.Duration, what string) {
 	message := fmt.Sprintf("%v after healing, %s", waited.Round(time.Second), what)
 	control.OfWorld(c.world).FailProperty(results.NoRecovery, message, trace.Problem{})
-}
-
-func (c *check) warn(sentence string) {
-	c.inside.Report(serial.Verdict{Warnings: []string{sentence}}, "")
 }
 
 func (c *check) report(v serial.Verdict) {

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/compare"
@@ -18,6 +19,8 @@ type reader struct {
 	// aliases take the addresses of nodes and the numbers of replicas out of the data. They seldom vary between a few
 	// references, but it never matters which replica has done the work.
 	aliases map[string]string
+	// detours are the logins that the run has repeated.
+	detours []state.Detour
 }
 
 // readStart reads the state from which changes count, and returns how long that took.
@@ -56,6 +59,15 @@ func (r *run) readStores() (state.State, error) {
 
 // readChanges returns what has changed in the stores and in the test's own state.
 func (r *run) readChanges() (state.Changes, error) {
+	changes, err := r.readRawChanges()
+	for _, detour := range slices.Backward(r.detours) {
+		kernel.Outside(func() { changes = detour.Undo(changes) })
+	}
+	return changes, err
+}
+
+// readRawChanges includes what the detours have changed.
+func (r *run) readRawChanges() (state.Changes, error) {
 	s, err := r.readStores()
 	if err != nil {
 		return nil, err

@@ -33,6 +33,11 @@ func (c Change) Written() Row {
 	return slices.DeleteFunc(slices.Clone(c.After), func(cell Cell) bool { return old[cell.Bare()] })
 }
 
+// Columns returns those that have gained or lost a value, in alphabetical order.
+func (c Change) Columns() []string {
+	return Columns(c.Written(), Change{Before: c.After, After: c.Before}.Written())
+}
+
 // LastSeen returns the latest time in Seen, or 0.
 func (c Change) LastSeen() (last time.Duration) {
 	for _, seen := range c.Seen {

@@ -1,0 +1,41 @@
+package state
+
+import (
+	"testing"
+	"time"
+)
+
+func TestDetourIsUndone(t *testing.T) {
+	const start = `[{"id": 1, "balance": 5, "logins": 1}, {"id": 2}]`
+	const paid = `[{"id": 1, "balance": 9, "logins": 1}, {"id": 2}]`
+	read := func(text string) Changes {
+		tableOf := func(text string) State { return State{{Name: "t", Key: []string{"id"}, Rows: Document(text)}} }
+		return NewTracker(tableOf(start), time.Time{}).Changes(tableOf(text), time.Time{})
+	}
+	for _, row := range []struct{ name, before, after, later, want string }{
+		{"an insert", paid, `[{"id": 1, "balance": 9, "logins": 1}, {"id": 2}, {"id": 3}]`,
+			`[{"id": 1, "balance": 9, "logins": 1}, {"id": 2}, {"id": 3, "seen": 1}]`, paid},
+		{"a delete", paid, `[{"id": 1, "balance": 9, "logins": 1}]`, `[{"id": 1, "balance": 9, "logins": 1}]`, paid},
+		{"an update of an untouched row", start, `[{"id": 1, "balance": 5, "logins": 2}, {"id": 2}]`,
+			`[{"id": 1, "balance": 5, "logins": 2}, {"id": 2}]`, start},
+		{"an update beside a later one", start, `[{"id": 1, "balance": 5, "logins": 2}, {"id": 2}]`,
+			`[{"id": 1, "balance": 9, "logins": 2}, {"id": 2}]`, paid},
+		{"an update of a row that is deleted later", start, `[{"id": 1, "balance": 5, "logins": 2}, {"id": 2}]`,
+			`[{"id": 2}]`, `[{"id": 2}]`},
+		{"nothing", paid, paid, paid, paid},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			describe := func(all Changes) (text string) {
+				for _, c := range all[0].Changes {
+					c.After.Sort()
+					text += printed(c.Before, c.After, len(c.Seen))
+				}
+				return text
+			}
+			got, want := describe(Detour{read(row.before), read(row.after)}.Undo(read(row.later))), describe(read(row.want))
+			if got != want {
+				t.Errorf("the changes are %s; want %s", got, want)
+			}
+		})
+	}
+}
