@@ -155,12 +155,17 @@ var blindRows = []verdictRow{{
 	program: storing(inExactTime("0", "0", "2", "1")),
 	steps:   alone("buy"), responses: got(success200), end: invoiced("9"), more: withoutFaults,
 }, {
-	name:    "a duration that includes a sleep needs no entry",
-	program: storing(inExactTime("100", "103", "102", "104")),
-	steps:   alone("buy"), responses: got(success200), end: invoiced("9"), more: withoutFaults,
+	name: "a duration that includes a sleep needs no entry, if slow calls make it longer",
+	program: storing(func(s Script) string {
+		if s.Twin.Slow {
+			return "120"
+		}
+		return inExactTime("100", "103", "102", "104")(s)
+	}),
+	steps: alone("buy"), responses: got(success200), end: invoiced("9"), more: withoutFaults,
 }, {
 	name:    "any other value that depends on delays is an unchecked write",
-	program: storing(inExactTime("63", "63", "31", "63")),
+	program: storing(inExactTime("63", "15", "31", "47")),
 	steps:   alone("buy"), responses: got(success200), end: invoiced("9"), more: withoutFaults,
 	want: unchecked("invoices.total"),
 }, {

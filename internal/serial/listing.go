@@ -6,7 +6,7 @@ func ListingOf(test string) Script { return Script{Pair: Pair{Test: test}, Endin
 
 // Listing returns the listing that is the same run as a script, until its test stands still.
 func (s Script) Listing() Script {
-	return ListingOf(s.Pair.Test).twin(Twin{Anew: s.Twin.Anew, Schedule: min(s.Twin.Schedule, 1)})
+	return ListingOf(s.Pair.Test).twin(Twin{Anew: s.Twin.Anew, Schedule: min(s.Twin.Schedule, 1), Slow: s.Twin.Slow})
 }
 
 // IsSurvey reports whether a script runs an existing test to its end.
@@ -25,7 +25,7 @@ type Request struct {
 	// Status is 0 if it is not known.
 	Status int `json:",omitempty"`
 	// Code is the same for requests whose handlers have called servers and disks from the same lines. It is empty if
-	// there was no such call.
+	// there was no such call. It ends with the pattern of the request's route, if a router has told that; see suite.Code.
 	Code string `json:",omitempty"`
 	// Effect is nil unless the script has asked for it, and the request has changed stored data.
 	Effect *Effect `json:",omitempty"`

@@ -25,6 +25,8 @@ type Scenario struct {
 	Works bool
 	// Job names its scheduled work, or is empty.
 	Job string
+	// WorkSites write only for the sake of some request, and not while the system is idle.
+	WorkSites []Site
 	// MayExit has the nodes whose processes end when time is skipped.
 	MayExit []string
 	// LeftOut is a sentence on why the requests of an existing test can't overlap, or "". Otherwise, Step is the one at
@@ -75,6 +77,7 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			return sc
 		}
 		s.chooseFinals(p, sc)
+		sc.WorkSites = s.workSites(p, sc)
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)
 		} else if sc.Works {
@@ -110,6 +113,25 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 	}
 	sc.Job = s.jobOf(p, sc)
 	return sc
+}
+
+// workSites returns Scenario.WorkSites. A job may have work in each round, so a scenario with one has none.
+func (s *Spec) workSites(p *profile, sc *Scenario) (work []Site) {
+	if sc.Job != "" {
+		return nil
+	}
+	var routine []Site
+	for _, t := range p.allTrials() {
+		without, with := t.scripts()
+		for _, script := range without.variations(2) {
+			routine = slices.Concat(routine, s.reference(script).WorkSites, s.reference(script).LateSites)
+		}
+		for _, script := range with.variations(2) {
+			routine = append(routine, s.reference(script).LateSites...)
+		}
+		work = append(work, s.reference(with).WorkSites...)
+	}
+	return slices.DeleteFunc(work, func(site Site) bool { return site.IsAmong(routine) })
 }
 
 // chooseFinals picks the final requests by the first listed write of a scenario. So both orders of two requests end

@@ -78,7 +78,7 @@ func (e experiment) cause() (_ cause, values []string) {
 		exact = append(exact, first.twin(Twin{Schedule: n + 1}))
 	}
 	values = e.valuesInAll(exact)
-	if len(values) == 1 && e.isWithoutTime(values[0]) {
+	if len(values) == 1 && e.isDuration(values[0]) {
 		return elapsedTime, nil
 	}
 	for n := range furtherTwins {
@@ -94,14 +94,18 @@ func (e experiment) cause() (_ cause, values []string) {
 	return unknownCause, nil
 }
 
-// isWithoutTime reports whether a value is what a duration becomes when work takes no time. The result of a race that
-// needs delays is instead one that some variation has too.
-func (e experiment) isWithoutTime(value string) bool {
-	if e.place.Column == "" || e.place.IsLink || value == "" {
+// isDuration is given the value that the place has in all schedules if work takes no time. A duration is zero then, or
+// else becomes another value in all schedules once calls take a fixed time.
+func (e experiment) isDuration(value string) bool {
+	switch {
+	case e.place.Column == "", e.place.IsLink:
 		return false
+	case strings.ContainsRune(value, '0') && !strings.ContainsAny(value, "123456789"):
+		return true
 	}
-	isZero := strings.ContainsRune(value, '0') && !strings.ContainsAny(value, "123456789")
-	return isZero || !slices.Contains(e.valuesInAll(e.same), value)
+	first := e.same[0]
+	slow := e.valuesInAll([]Script{first.twin(Twin{Schedule: 1, Slow: true}), first.twin(Twin{Schedule: 2, Slow: true})})
+	return len(slow) == 1 && slow[0] != value
 }
 
 // varyingPlaces returns a finding for each of some places that a race changes, or whose cause is unknown.

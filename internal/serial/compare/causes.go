@@ -15,6 +15,7 @@ import (
 func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 	p.constant = make(map[string]bool)
 	varying, unexplained := make(map[string]bool), make(map[string]bool)
+	var ofVariations []string
 	for _, samples := range groups {
 		p.hasUnixTimes = p.hasUnixTimes || l.movesWithClock(samples)
 		counts := samplesByWord(samples)
@@ -33,6 +34,7 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 				p.constant[word] = p.constant[word] || n > 1
 			case unexplained[word]:
 			case hasUnexplained && inTwins[word] == 0: // a variation may have it in the place of the unexplained word
+				ofVariations = append(ofVariations, word)
 			default:
 				varying[word] = true
 			}
@@ -50,6 +52,9 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 		default:
 			coversAll = false
 		}
+	}
+	for _, word := range ofVariations {
+		delete(p.constant, word)
 	}
 	for word := range unexplained {
 		p.constant[word] = true

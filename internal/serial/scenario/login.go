@@ -50,9 +50,10 @@ func (c *check) readResultsLoggedIn(at serial.Stage) state.Changes {
 		})
 	}
 	results := c.readResults()
+	faults := c.inside.Faults()
 	if isLoggedOut(results) && c.logInAgain() {
 		results = c.readResults()
-		c.history.LostLogin = isLoggedOut(results)
+		c.history.LostLogin = c.inside.Faults() == faults && isLoggedOut(results) // after a new fault, it tries again
 	}
 	return results
 }

@@ -43,10 +43,12 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused
 		return ref
 	}
-	unseen := f.watchUnseenWrites()
+	unseen, sites := f.watchUnseenWrites(), f.watchSites()
 	f.take(script.Steps)
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
+	ref.WorkSites = sites()
+	sites = f.watchSites()
 	switch script.Ending {
 	case serial.Exploring:
 		f.explore()
@@ -61,7 +63,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	default:
 		f.end()
 	}
-	ref.Unseen = unseen()
+	ref.Unseen, ref.LateSites = unseen(), sites()
 	ref.Exits = r.inside.ExitsAfterSkips()
 	ref.Unread = r.inside.Unread()
 	ref.Warnings = r.inside.Warnings()
@@ -165,6 +167,13 @@ func (f *follower) watchUnseenWrites() func() []serial.UnseenWrite {
 		return func() []serial.UnseenWrite { return nil }
 	}
 	return f.inside.WatchUnseenWrites()
+}
+
+func (f *follower) watchSites() func() []serial.Site {
+	if !f.isTrial() {
+		return func() []serial.Site { return nil }
+	}
+	return f.inside.WatchSites()
 }
 
 // readFirst is readAll for the first reading, which also shows what the GET requests write to caches. Twins have to do

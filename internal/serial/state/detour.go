@@ -2,6 +2,7 @@ package state
 
 import (
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -15,8 +16,8 @@ func (d Detour) Undo(later Changes) (all Changes) {
 		before, after := d.Before.byRow(table), d.After.byRow(table)
 		undone := *table
 		undone.Changes = nil
-		for _, c := range table.Changes {
-			row := c.identity(table.Key)
+		for i, row := range table.identities() {
+			c := table.Changes[i]
 			made, isKnown := after[row]
 			was, isOlder := before[row]
 			if !isOlder {
@@ -37,14 +38,25 @@ func (d Detour) Undo(later Changes) (all Changes) {
 func (all Changes) byRow(table *Delta) map[string]Change {
 	rows := make(map[string]Change)
 	if i := slices.IndexFunc(all, func(d *Delta) bool { return d.ID() == table.ID() }); i >= 0 {
-		for _, c := range all[i].Changes {
-			rows[c.identity(table.Key)] = c
+		for k, row := range all[i].identities() {
+			rows[row] = all[i].Changes[k]
 		}
 	}
 	return rows
 }
 
-// identity is the same for the changes of one row in all readings of a run.
+// identities returns for each change a text that is the same for its row in all readings of a run. Equal rows are
+// numbered.
+func (d *Delta) identities() (all []string) {
+	counts := make(map[string]int)
+	for _, c := range d.Changes {
+		text := c.identity(d.Key)
+		counts[text]++
+		all = append(all, text+strconv.Itoa(counts[text]))
+	}
+	return all
+}
+
 func (c Change) identity(key []string) string {
 	switch {
 	case c.Before != nil:

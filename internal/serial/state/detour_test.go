@@ -22,6 +22,8 @@ func TestDetourIsUndone(t *testing.T) {
 			`[{"id": 1, "balance": 9, "logins": 2}, {"id": 2}]`, paid},
 		{"an update of a row that is deleted later", start, `[{"id": 1, "balance": 5, "logins": 2}, {"id": 2}]`,
 			`[{"id": 2}]`, `[{"id": 2}]`},
+		{"an insert of a row that others insert too", `[{"n": 1}]`, `[{"n": 1}, {"n": 1}]`, `[{"n": 1}, {"n": 1}, {"n": 1}]`,
+			`[{"n": 1}, {"n": 1}]`},
 		{"nothing", paid, paid, paid, paid},
 	} {
 		t.Run(row.name, func(t *testing.T) {

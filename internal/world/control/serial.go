@@ -96,6 +96,8 @@ type Serial interface {
 	Unread() []string
 	// WatchUnseenWrites returns a function that returns the writes of programs to those places from now on.
 	WatchUnseenWrites() func() []serial.UnseenWrite
+	// WatchSites returns a function that returns the sites from which programs have written since, and ends the watch.
+	WatchSites() func() []serial.Site
 	// CallsSinceFault returns how many requests and syncs the programs have made since the first fault began.
 	CallsSinceFault() int
 	// Warnings returns sentences about the calls to outside services that are not compared.

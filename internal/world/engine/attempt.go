@@ -144,7 +144,7 @@ func (p *program) kernelConfig(o *outcome, h how) kernel.Config {
 	w, c := o.world, o.world.input
 	config := kernel.Config{
 		Seed:        scheduleSeed(c),
-		Strategy:    p.config.Strategy,
+		Strategy:    w.serial.strategy(p.config.Strategy),
 		Start:       w.config.Start,
 		Work:        !w.config.ExactTime,
 		Observer:    &w.injector.Observer,

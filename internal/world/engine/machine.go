@@ -62,6 +62,8 @@ func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
 	switch {
 	case w.disks != nil:
 		return *w.disks, true
+	case w.serial.beginningTwin().Slow:
+		o.Latency = disk.Latency{Sync: slowCall}
 	case !w.config.ExactTime:
 		o.Latency = usualDisk
 	}

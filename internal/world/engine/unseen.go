@@ -18,6 +18,8 @@ import (
 // the stores guards it.
 type seenCalls struct {
 	callsSinceFault int
+	// sites has the text of each site by its key. It is nil unless the world watches them.
+	sites map[string]string
 	// unseen is nil unless the world watches the writes to stores that can't be read.
 	unseen map[serial.UnseenWrite]bool
 	// passesOn has the servers that hand their data to others, as a proxy does, or a broker that has a consumer.
@@ -32,7 +34,7 @@ func (s *stores) noteCall(c *site.Call) {
 	}
 	kernel.Unmarked(0, func() {
 		counts := isWrite && s.w.injector.Count() > 0
-		if !counts && s.unseen == nil {
+		if !counts && s.unseen == nil && s.sites == nil {
 			return
 		}
 		now, _ := kernel.Now()
@@ -45,10 +47,19 @@ func (s *stores) noteCall(c *site.Call) {
 		if counts && isProgram {
 			s.locked(func() { s.callsSinceFault++ })
 		}
+		if s.sites != nil && isProgram && isWrite && !c.OnlyReads() {
+			s.noteSite(c)
+		}
 		if s.unseen != nil {
 			s.noteUnseen(c, caller, isProgram)
 		}
 	})
+}
+
+func (s *stores) noteSite(c *site.Call) {
+	if _, path := site.Here(c.Kind); path.Key != "" { // otherwise a library calls for reasons of its own
+		s.locked(func() { s.sites[path.Key] = path.Text })
+	}
 }
 
 func (s *stores) noteUnseen(c *site.Call, caller *node.Node, isProgram bool) {
@@ -92,6 +103,20 @@ func filesOf(n *node.Node) string { return "the files of " + n.Name }
 func (c serialControl) CallsSinceFault() (calls int) {
 	c.w.stores.locked(func() { calls = c.w.stores.callsSinceFault })
 	return calls
+}
+
+func (c serialControl) WatchSites() func() []serial.Site {
+	s := &c.w.stores
+	s.locked(func() { s.sites = make(map[string]string) })
+	return func() (all []serial.Site) {
+		s.locked(func() {
+			for _, key := range slices.Sorted(maps.Keys(s.sites)) {
+				all = append(all, serial.Site{Key: key, Text: s.sites[key]})
+			}
+			s.sites = nil
+		})
+		return all
+	}
 }
 
 func (c serialControl) WatchUnseenWrites() func() []serial.UnseenWrite {

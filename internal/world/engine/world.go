@@ -159,6 +159,9 @@ func (w *World) begin() {
 		if !w.config.ExactTime {
 			config.Link = localNetwork
 		}
+		if w.serial.beginningTwin().Slow {
+			config.Link = simnet.Link{Latency: simnet.Uniform{Min: slowCall, Max: slowCall}}
+		}
 		network, err := simnet.New(config)
 		if err != nil {
 			panic(err) // the configuration is ours

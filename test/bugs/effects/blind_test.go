@@ -1,0 +1,174 @@
+package effects
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	mathrand "math/rand/v2"
+	"net/http"
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/services"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+// These tests are about what the references show, so they need few faults.
+var onlyKills = sim.Storm{Kinds: []string{"kill"}}
+
+// auditing returns a shop that stores a text with each order. The text is made after one transaction.
+func auditing(text func(took time.Duration) string) shop {
+	return shop{storm: onlyKills, order: func(db *database, key string) error {
+		began := time.Now()
+		if err := db.do(func(*data) {}); err != nil {
+			return err
+		}
+		entry := text(time.Since(began))
+		return db.do(func(d *data) { d.Audit = append(d.Audit, d.add(key).Key+": "+entry) })
+	}}
+}
+
+func TestRaceWithinOneRequest(t *testing.T) {
+	auditing(func(time.Duration) string {
+		var mu sync.Mutex
+		var lines sync.WaitGroup
+		total := 0
+		for price := range 8 {
+			lines.Go(func() {
+				mu.Lock()
+				before := total
+				mu.Unlock()
+				runtime.Gosched()
+				mu.Lock()
+				total = before + 1<<price
+				mu.Unlock()
+			})
+		}
+		lines.Wait()
+		return fmt.Sprint(time.Now().Unix(), " ", rand.Text(), " total ", total)
+	}).test(t, `^no serial order: audit.body is .* in one schedule`)
+}
+
+func TestValuesThatVaryWithoutARace(t *testing.T) {
+	for name, text := range map[string]func(time.Duration) string{
+		"a duration":    time.Duration.String,
+		"a short code":  func(time.Duration) string { return rand.Text()[:3] },
+		"a coin":        func(time.Duration) string { return fmt.Sprint(mathrand.IntN(2) == 0) },
+		"the weekday":   func(time.Duration) string { return time.Now().Weekday().String() },
+		"a map's order": func(time.Duration) string { return inOrderOfMap(20) },
+	} {
+		t.Run(name, func(t *testing.T) { auditing(text).test(t, "") })
+	}
+}
+
+func inOrderOfMap(count int) (text string) {
+	set := make(map[int]bool)
+	for n := range count {
+		set[n] = true
+	}
+	for n := range set {
+		text += fmt.Sprint(n, " ")
+	}
+	return text
+}
+
+// The worker takes its own earlier write for an error, so it never gets past that order.
+func TestWorkerThatIsStuckOnARecord(t *testing.T) {
+	worker := func(acceptsRepeat bool) shop {
+		var done sync.Map
+		return shop{storm: sim.Storm{Kinds: []string{"reset-conns"}}, work: func(db *database) {
+			var waiting []*order
+			if db.do(func(d *data) { waiting = slices.Clone(d.Orders) }) != nil {
+				return
+			}
+			for _, o := range waiting {
+				if _, isDone := done.Load(o); !isDone && shipOnce(db, o, acceptsRepeat) {
+					done.Store(o, true)
+				}
+			}
+		}}
+	}
+	worker(true).test(t, "")
+	worker(false).test(t, `^no recovery: .* a worker is stuck: it still repeats its call at `)
+}
+
+func shipOnce(db *database, o *order, acceptsRepeat bool) (ok bool) {
+	err := db.do(func(d *data) {
+		ok = o.Status == "placed" || acceptsRepeat
+		d.ship(o)
+	})
+	return ok && err == nil
+}
+
+// A serverOfNotes keeps its notes in a database that Terrella can't read, and its sessions in memory.
+type serverOfNotes struct {
+	db           *database
+	sessions     sync.Map
+	respondsSoon bool
+}
+
+func (s *serverOfNotes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	session, _ := r.Cookie("session")
+	_, isLoggedIn := s.sessions.Load(fmt.Sprint(session))
+	store := func() error {
+		return s.db.do(func(d *data) { d.Audit = append(d.Audit, r.URL.RawQuery) })
+	}
+	var err error
+	switch {
+	case r.URL.Path == "/login" && r.Method == http.MethodPost:
+		session = &http.Cookie{Name: "session", Value: rand.Text()}
+		s.sessions.Store(session.String(), true)
+		http.SetCookie(w, session)
+		err = post("http://pay.example/logins", "Session", session.Value)
+	case r.URL.Path == "/login":
+		fmt.Fprint(w, "<form>")
+	case !isLoggedIn:
+		http.Redirect(w, r, "/login", http.StatusSeeOther)
+	case r.Method == http.MethodGet:
+		err = s.db.do(func(d *data) { json.NewEncoder(w).Encode(d.Audit) })
+	case s.respondsSoon:
+		go store()
+	default:
+		err = store()
+	}
+	if err != nil {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+}
+
+func testNotes(t *testing.T, expect string, respondsSoon bool, logIn func(context.Context, *workload.HTTP) error, requests ...string) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
+		db := &database{data: data{Audit: []string{}}}
+		w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+		services.Fake(w, "http://pay.example")
+		w.Node("api", func(context.Context, *sim.Node) error {
+			return http.ListenAndServe(":80", &serverOfNotes{db: db, respondsSoon: respondsSoon})
+		})
+		connect := func(ctx context.Context, n *sim.Node, server string) (*workload.HTTP, error) {
+			c, _ := workload.ConnectHTTP(ctx, n, server)
+			return c, logIn(ctx, c)
+		}
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: connect},
+			workload.Serial[*workload.HTTP]{Requests: requests, Storm: onlyKills})
+	})
+}
+
+func TestRestartThatEndsTheLogin(t *testing.T) {
+	bySend := func(ctx context.Context, c *workload.HTTP) error { return c.Send(ctx, "POST /login password=a") }
+	notes := []string{"POST /notes?$value", "GET /notes"}
+	t.Run("a correct server passes", func(t *testing.T) { testNotes(t, "", false, bySend, notes...) })
+	t.Run("a lost note is found", func(t *testing.T) { testNotes(t, `^lost effect: GET /notes`, true, bySend, notes...) })
+}
+
+func TestWriteThatNobodyReads(t *testing.T) {
+	logIn := func(ctx context.Context, c *workload.HTTP) error { return c.Send(ctx, "POST /login password=a") }
+	testNotes(t, `^unchecked write: POST /notes leads to a write to db`, false, logIn, "POST /notes?$value", "POST /login")
+}
