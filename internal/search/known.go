@@ -24,6 +24,8 @@ type Bug struct {
 	Limit results.Limit
 	// Twins, unless it is nil, limits a bug that needs no fault to the values that it names without faults.
 	Twins *Twins
+	// NewSteady, unless it is nil, returns what [NewSteadyValues] does. The bug covers none of those values.
+	NewSteady func(key uint64, known results.Values) results.Values
 	// Relocate, unless it is nil, returns the cause as it is after the edits since the bug was saved, or nil.
 	Relocate func() *plan.Cause
 }

@@ -89,7 +89,7 @@ type ExtraSeeds struct {
 	// Allowed is asked before each world, and is given the part of the budget that these seeds have used.
 	Allowed func(done float64) bool
 
-	planned int
+	planned, ran int
 }
 
 func (s *ExtraSeeds) Planned() int { return s.planned }
@@ -107,18 +107,55 @@ func (s *ExtraSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 			return
 		}
 		s.planned = int(left / mean)
-		tasks := s.After.tasks(s.After.Count, s.planned)
-		for i := range tasks {
-			tasks[i].Seed = prng.Holding(tasks[i].Seed)
-		}
 		var used time.Duration
-		for o := range p.Each(tasks) {
+		for o := range p.Each(holding(s.After.tasks(s.After.Count, s.planned))) {
+			s.ran++
 			used += costOf(o) + s.Overhead
 			if !yield(o) || used >= left || !s.Allowed(float64(used)/float64(s.Budget)) {
 				return
 			}
 		}
 	}
+}
+
+func holding(tasks []pool.Task) []pool.Task {
+	for i := range tasks {
+		tasks[i].Seed = prng.Holding(tasks[i].Seed)
+	}
+	return tasks
+}
+
+// FurtherSeeds is the [Source] that goes on where a test would end, with as many seeds again. An update of a baseline
+// learns from them what later runs may meet, whose budget may last for more worlds.
+type FurtherSeeds struct {
+	After *Seeds
+	// Extra is nil if the test has a fixed number of seeds.
+	Extra *ExtraSeeds
+}
+
+// minFurtherSeeds gives a test with few seeds enough evidence too.
+const minFurtherSeeds = 2 * FirstSeeds
+
+// first returns the number of the first world.
+func (s *FurtherSeeds) first() int {
+	if s.Extra == nil {
+		return s.After.Count
+	}
+	return s.After.Count + s.Extra.ran
+}
+
+func (s *FurtherSeeds) Planned() int { return max(s.first(), minFurtherSeeds) }
+
+func (s *FurtherSeeds) Position(i int) string {
+	return fmt.Sprintf("%d of %d", s.first()+i+1, s.first()+s.Planned())
+}
+
+func (s *FurtherSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
+	tasks := s.After.tasks(s.first(), s.Planned())
+	if s.Extra != nil {
+		tasks = holding(tasks)
+	}
+	return p.Each(tasks)
 }
 
 // Rarity returns how many seeds it has taken to come to the world. It is zero unless a seed was drawn
@@ -129,6 +166,8 @@ func (w World) Rarity() plan.Rate {
 		return FoundAfter(w.Index + 1)
 	case *ExtraSeeds:
 		return FoundAfter(s.After.Count + w.Index + 1)
+	case *FurtherSeeds:
+		return FoundAfter(s.first() + w.Index + 1)
 	}
 	return plan.Rate{}
 }

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -66,6 +67,30 @@ func TestBudgetCountsWhatTakesFewSteps(t *testing.T) {
 	} {
 		if cost := costOf(&pool.Outcome{Outcome: o}); cost < 10*empty {
 			t.Errorf("a world with %s costs %v, and an empty one %v; want ten times as much", name, cost, empty)
+		}
+	}
+}
+
+func TestFurtherSeedsIncludeThoseOfALargerBudget(t *testing.T) {
+	run := pool.Serial(func(t pool.Task) *pool.Outcome {
+		return &pool.Outcome{Case: t.Case, Outcome: results.Outcome{Steps: 12_000}}
+	})
+	seedsOf := func(budget time.Duration, goesFurther bool) (seeds []uint64) {
+		first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
+		extra := &ExtraSeeds{After: first, Budget: budget, Allowed: func(float64) bool { return true }}
+		sources := Sources{first, extra}
+		if goesFurther {
+			sources = append(sources, &FurtherSeeds{After: first, Extra: extra})
+		}
+		for w := range sources.Worlds(run) {
+			seeds = append(seeds, w.Case.Seed)
+		}
+		return seeds
+	}
+	for _, budget := range []time.Duration{time.Second / 2, time.Second, 4 * time.Second} {
+		update, plain := seedsOf(budget, true), seedsOf(budget*3/2, false)
+		if len(update) < len(plain) || !slices.Equal(update[:len(plain)], plain) {
+			t.Errorf("with a budget of %v, the %d seeds don't begin with the %d of a larger one", budget, len(update), len(plain))
 		}
 	}
 }

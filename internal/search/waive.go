@@ -48,10 +48,13 @@ func ValuesByFile(t pool.Task, o *pool.Outcome) map[string]results.Values {
 func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Waiver, ok bool) {
 	w := b.waiver(o.Failure)
 	d := o.Detail()
-	switch {
-	case isWaived(t, w.Key): // the world can't go past it
+	if isWaived(t, w.Key) { // the world can't go past it
 		return w, false
-	case b.Twins == nil, len(d.Begun) == 0:
+	}
+	if b.NewSteady != nil && b.Limit.Count > 0 {
+		w.Barred = b.NewSteady(w.Key, b.Limit.Steady.With(w.Words))
+	}
+	if b.Twins == nil || len(d.Begun) == 0 {
 		return w, b.suffices(p, t, o, -1)
 	}
 	b.Twins.choose(t.Case, d.Case.Faults, w.Key)

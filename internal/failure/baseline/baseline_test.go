@@ -147,7 +147,7 @@ func FuzzParse(f *testing.F) {
 	_, text := sample(f)
 	f.Add(text)
 	f.Add("baseline 1\nfinding \"a\\n\" # b\nrequest \" # \"\nkeep # c\n")
-	f.Add("baseline 2\nfailure lost\nvalues 2 # a\namong 1f 00c0ffee\nfile lost.json\n")
+	f.Add("baseline 2\nfailure lost\nvalues 2 # a\namong 1f 00c0ffee\nsteady 1f\nfile lost.json\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := Parse([]byte(text))
 		if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the latest one, which adds the words "needs", "failure", "values", "among" and "file". A file without
-// them is written as version 1, so that an update changes no more lines than it has to.
+// version is the latest one, which adds the words "needs", "failure", "values", "among", "steady" and "file". A file
+// without them is written as version 1, so that an update changes no more lines than it has to.
 const version = 2
 
 // powerFailure is the value of "needs".
@@ -37,6 +37,11 @@ func (f *File) Encode() []byte {
 		lines = slices.Clone(newHeading)
 	}
 	add := func(word, value string) { lines = append(lines, word+" "+quote(value)) }
+	addDigests := func(word string, values results.Values) {
+		for digests := range slices.Chunk(values, digestsPerLine) {
+			add(word, strings.Trim(fmt.Sprintf("%08x", digests), "[]"))
+		}
+	}
 	if len(f.Failures) > 0 || slices.ContainsFunc(f.Entries, func(e Entry) bool { return e.PowerFailure }) {
 		add("baseline", strconv.Itoa(version))
 	} else {
@@ -77,9 +82,8 @@ func (f *File) Encode() []byte {
 		if known.Limit.Count > 0 {
 			add("\tvalues", strconv.Itoa(known.Limit.Count))
 		}
-		for digests := range slices.Chunk(known.Limit.Among, digestsPerLine) {
-			add("\tamong", strings.Trim(fmt.Sprintf("%08x", digests), "[]"))
-		}
+		addDigests("\tamong", known.Limit.Among)
+		addDigests("\tsteady", known.Limit.Steady)
 		add("\tfile", known.File)
 	}
 	if f.footing != nil {
@@ -160,7 +164,7 @@ func (p *parser) parseLine(line string, number int) error {
 		return fmt.Errorf("%.40q needs a value", word)
 	case word == "file":
 		return p.parseFile(value)
-	case word == "values", word == "among":
+	case word == "values", word == "among", word == "steady":
 		return p.parseLimit(word, value)
 	case word != "works" && word != "finding" && word != "failure":
 		return p.parseField(word, value)
@@ -203,15 +207,18 @@ func (p *parser) parseLimit(word, value string) (err error) {
 		}
 		return nil
 	}
-	var digests results.Values
+	digests := &limit.Among
+	if word == "steady" {
+		digests = &limit.Steady
+	}
 	for text := range strings.FieldsSeq(value) {
 		digest, err := strconv.ParseUint(text, 16, 32)
 		if err != nil {
-			return fmt.Errorf("among has %.40q; want digests of eight hexadecimal digits", text)
+			return fmt.Errorf("%s has %.40q; want digests of eight hexadecimal digits", word, text)
 		}
-		digests = append(digests, uint32(digest))
+		*digests = append(*digests, uint32(digest))
 	}
-	limit.Among = limit.Among.With(digests)
+	*digests = digests.With(nil)
 	return nil
 }
 
@@ -250,7 +257,7 @@ func (p *parser) parseVersion(word, value string) error {
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
 	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, " +
-		"failure, values, among and file"
+		"failure, values, among, steady and file"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)

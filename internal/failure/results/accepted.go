@@ -21,8 +21,10 @@ type Accepted struct {
 	Lifted bool `json:"lifted,omitempty"`
 	// Exceeded says that the failure has the file's symptom, but names a value that the file does not cover.
 	Exceeded bool `json:"exceeded,omitempty"`
-	// Values is what the world has named in the failures that the file covers.
-	Values Values `json:"values,omitempty"`
+	// Values is what all runs of the world have named in the failures that the file covers. MostValues is how many
+	// one run has named.
+	Values     Values `json:"values,omitempty"`
+	MostValues int    `json:"most_values,omitempty"`
 	// IsLimited says that the baseline limits those values.
 	IsLimited bool `json:"limited,omitempty"`
 	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
@@ -70,7 +72,7 @@ func (c *AcceptedCounts) Add(o *Outcome) {
 		}
 		if a.Occurred {
 			c.Occurred(a.Name, o)
-			(*c)[i].Values.Add(a.Values)
+			(*c)[i].Values.Add(a.Values, a.MostValues)
 		}
 	}
 }

@@ -13,6 +13,8 @@ type Waiver struct {
 	Key uint64 `json:"key"`
 	// Only, unless it is empty, limits the waiver to the failures that name no other values.
 	Only Values `json:"only,omitempty"`
+	// Barred has values that the waiver never covers.
+	Barred Values `json:"barred,omitempty"`
 	// Limit is that of the baseline.
 	Limit Limit `json:"limit,omitzero"`
 	// Words are those of the signature, which don't count as values.
@@ -29,6 +31,9 @@ type Limit struct {
 	Count int `json:"count,omitempty"`
 	// Among, unless it is empty, has all that there may be.
 	Among Values `json:"among,omitempty"`
+	// Steady has the only values that every fault-free world may name. No single world can tell that, so the search
+	// checks it. It applies only beside a Count.
+	Steady Values `json:"steady,omitempty"`
 }
 
 // IsZero reports whether the limit allows all values.
@@ -38,7 +43,13 @@ func (l Limit) IsZero() bool { return l.Count == 0 && len(l.Among) == 0 }
 func (l Limit) Includes(other Limit) bool {
 	allowsCount := l.Count == 0 || other.Count > 0 && other.Count <= l.Count
 	allowsValues := len(l.Among) == 0 || len(other.Among) > 0 && l.Among.Includes(other.Among)
-	return allowsCount && allowsValues
+	allowsSteady := l.Count == 0 || l.Steady.Includes(other.Steady)
+	return allowsCount && allowsValues && allowsSteady
+}
+
+// Equal reports whether two limits are the same.
+func (l Limit) Equal(other Limit) bool {
+	return l.Count == other.Count && slices.Equal(l.Among, other.Among) && slices.Equal(l.Steady, other.Steady)
 }
 
 func (l Limit) allows(values Values) bool {
@@ -55,6 +66,8 @@ func (w Waiver) Covers(key uint64, named, earlier Values) bool {
 	case key != w.Key:
 		return false
 	case len(w.Only) > 0 && !w.Only.Includes(named):
+		return false
+	case slices.ContainsFunc(named, w.Barred.has):
 		return false
 	}
 	return w.Limit.allows(earlier.With(named).Without(w.Words))

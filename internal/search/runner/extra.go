@@ -37,7 +37,7 @@ var extraCost time.Duration
 var warnOfTimeout sync.Once
 
 // extraSeeds returns the source of the worlds after the first seeds.
-func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
+func (s *testSearch) extraSeeds(first *search.Seeds) *search.ExtraSeeds {
 	extra := &search.ExtraSeeds{After: first, Budget: budget}
 	if options.Versions().Race {
 		extra.Budget /= raceSlowdown

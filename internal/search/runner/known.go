@@ -23,19 +23,29 @@ type withoutKnown struct {
 	moved map[string]*plan.Cause
 	// twins has what each file that needs no fault names in the twins of the latest world.
 	twins map[string]*search.Twins
+	// newSteady has the steady values that the baseline lacks.
+	newSteady map[knownCheck]results.Values
 	// latest is what was left of the last world that had a known bug, and met has the files of its bugs. latestCase
 	// is the case that was asked for, which may have power failures where that of latest has kills.
 	latest     search.Remainder
 	latestCase plan.Case
 	met        []string
-	// values has what that world has named for each of the files, in the run that has named most.
-	values map[string]results.Values
+	// values has what the runs of that world have named for each of the files, and mostValues how many one run has.
+	values     map[string]results.Values
+	mostValues map[string]int
+}
+
+// A knownCheck stands for the failures with one key that a file covers.
+type knownCheck struct {
+	file string
+	key  uint64
 }
 
 func newWithoutKnown(p Program, limitOf func(file string) results.Limit) *withoutKnown {
 	return &withoutKnown{
 		Program: p, limitOf: limitOf,
 		moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins),
+		newSteady: make(map[knownCheck]results.Values),
 	}
 }
 
@@ -100,7 +110,8 @@ func (p *withoutKnown) subtract(t pool.Task, o *pool.Outcome) *pool.Outcome {
 		names = append(names, name)
 		known = append(known, p.bugOf(name, file))
 	}
-	t.Case, p.values = t.Case.Clone(), make(map[string]results.Values)
+	t.Case = t.Case.Clone()
+	p.values, p.mostValues = make(map[string]results.Values), make(map[string]int)
 	r := known.Subtract(pool.Serial(p.runAndNoteValues), t, o)
 	for _, i := range r.Met {
 		p.latest, p.latestCase = r, t.Case
@@ -117,9 +128,8 @@ func (p *withoutKnown) runAsItIs(t pool.Task) *pool.Outcome { return p.Program.R
 func (p *withoutKnown) runAndNoteValues(t pool.Task) *pool.Outcome {
 	o := p.runAsItIs(t)
 	for file, values := range search.ValuesByFile(t, o) {
-		if len(values) > len(p.values[file]) {
-			p.values[file] = values
-		}
+		p.values[file] = p.values[file].With(values)
+		p.mostValues[file] = max(p.mostValues[file], len(values))
 	}
 	return o
 }
@@ -133,6 +143,13 @@ func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 			p.moved[name] = accept.Relocate(file, p.runAsItIs)
 		}
 		return p.moved[name]
+	}
+	bug.NewSteady = func(key uint64, known results.Values) results.Values {
+		check := knownCheck{name, key}
+		if _, done := p.newSteady[check]; !done {
+			p.newSteady[check] = search.NewSteadyValues(pool.Serial(p.runAsItIs), key, known)
+		}
+		return p.newSteady[check]
 	}
 	if p.twins[name] == nil {
 		p.twins[name] = new(search.Twins)
@@ -150,7 +167,8 @@ func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 		a.Occurred, a.Moved = slices.Contains(met, a.Name), p.moved[a.Name]
 		if a.Occurred {
 			a.Exceeded = p.latest.Exceeds(a.Name)
-			a.Values, a.IsLimited = p.values[a.Name], !p.limitOf(a.Name).IsZero()
+			a.Values, a.MostValues = p.values[a.Name], p.mostValues[a.Name]
+			a.IsLimited = !p.limitOf(a.Name).IsZero()
 		}
 		o.Accepted[i] = a
 	}

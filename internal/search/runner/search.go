@@ -71,8 +71,13 @@ func (r *Runner) newSearch() *testSearch {
 		s.own = append(s.own, s.sweep)
 		s.pool.expected += sweepWorlds
 	}
+	further := &search.FurtherSeeds{After: seeds}
 	if r.isOpenEnded() {
-		s.own = append(s.own, s.extraSeeds(seeds))
+		further.Extra = s.extraSeeds(seeds)
+		s.own = append(s.own, further.Extra)
+	}
+	if r.learnsLimits() && r.options.Seed == nil && !r.options.SweepOnly {
+		s.own = append(s.own, further)
 	}
 	if r.options.Seed == nil || r.options.Sweep > 0 {
 		s.scenarios = s.newScenarios()

@@ -4,17 +4,20 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/baseline"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/accept"
 )
 
 // A bug that needs no fault can't be taken out of a world, so no run of today's program tells it from a second bug
-// with the same symptom. Only the past does. So an update of the baseline notes which values such a failure names, and
-// how many in one world. Later worlds have to keep to that.
+// with the same symptom. Only the past does. So an update of the baseline notes which values such a failure names,
+// how many in one world, and which in nearly all. Later worlds have to keep to that.
 
 // Sightings says how the worlds of a search have met the known failures.
 type Sightings struct {
@@ -27,7 +30,7 @@ type Sightings struct {
 
 const (
 	// enoughWorlds is how many have to show a failure, before an update trusts what they have not named.
-	enoughWorlds = 16
+	enoughWorlds = 32
 	// usualValue is how many worlds have to name each value. If one is rarer, others may not have shown yet.
 	usualValue = 3
 )
@@ -39,18 +42,28 @@ func (r *Runner) limitOf(file string) results.Limit {
 	return r.baseline.LimitOf(file)
 }
 
+// learnsLimits reports whether this is an update of a baseline with a failure that needs no fault.
+func (r *Runner) learnsLimits() bool {
+	isLimited := func(file string) bool { return r.faultlessLike(file) != "" }
+	return r.UpdatesBaseline() && slices.ContainsFunc(r.baseline.Files(), isLimited)
+}
+
 // UpdateLimits writes to the baseline which values its failures may name, if it is being updated.
 func (r *Runner) UpdateLimits(s Sightings) {
 	r.t.Helper()
 	if !r.UpdatesBaseline() {
 		return
 	}
+	steady := sync.OnceValue(func() map[string]results.Values { return search.SteadyValues(pool.Serial(r.host.Run)) })
 	for _, file := range r.baseline.Files() {
 		was, now := r.baseline.LimitOf(file), results.Limit{}
 		if faultless := r.faultlessLike(file); faultless != "" {
 			now = results.Limit{Count: s.count(file, faultless, was.Count), Among: s.among(file, was.Among)}
 		}
-		if now.Count == was.Count && slices.Equal(now.Among, was.Among) {
+		if now.Count > 0 {
+			now.Steady = steady()[file]
+		}
+		if now.Equal(was) {
 			continue
 		}
 		r.changeBaseline(func(b *baseline.File) { b.SetLimit(file, now) })

@@ -18,19 +18,19 @@ func TestLimitsFollowWhatTheWorldsHaveNamed(t *testing.T) {
 		count        int
 		among        string
 	}{
-		{name: "always the same", worlds: map[string]int{"a b": 20}, count: 2, among: "a b"},
-		{name: "some of the same", worlds: map[string]int{"a b": 10, "a": 10}, count: 3, among: "a b"},
-		{name: "a rare value", worlds: map[string]int{"a": 20, "b": 1}, count: 1},
-		{name: "few worlds fail", worlds: map[string]int{"a": 20, "": 80}, count: 2, among: "a"},
-		{name: "few worlds", worlds: map[string]int{"a": 4}, count: 1},
+		{name: "always the same", worlds: map[string]int{"a b": 40}, count: 2, among: "a b"},
+		{name: "some of the same", worlds: map[string]int{"a b": 20, "a": 20}, count: 3, among: "a b"},
+		{name: "a rare value", worlds: map[string]int{"a": 40, "b": 1}, count: 1},
+		{name: "few worlds fail", worlds: map[string]int{"a": 40, "": 80}, count: 2, among: "a"},
+		{name: "few worlds", worlds: map[string]int{"a": 20}, count: 1},
 		{name: "few worlds, as before", worlds: map[string]int{"a": 4}, was: "a b", count: 1, among: "a b"},
-		{name: "a bug has been fixed", worlds: map[string]int{"a": 20}, was: "a b", count: 1, among: "a"},
+		{name: "a bug has been fixed", worlds: map[string]int{"a": 40}, was: "a b", count: 1, among: "a"},
 		{name: "exhaustive", worlds: map[string]int{"a b": 1, "c": 1}, isExhaustive: true, count: 2, among: "a b c"},
 		{name: "no values", worlds: map[string]int{"": 20}},
 	} {
 		s := Sightings{IsExhaustive: c.isExhaustive}
 		for values, worlds := range c.worlds {
-			known := results.Accepted{Name: "known", Occurred: true, Values: set(values)}
+			known := results.Accepted{Name: "known", Occurred: true, Values: set(values), MostValues: len(set(values))}
 			for range worlds {
 				s.Worlds++
 				s.Met.Add(&results.Outcome{Accepted: []results.Accepted{known}})
