@@ -119,6 +119,17 @@ func (f *File) Findings() (all []plan.Anomaly) {
 	return all
 }
 
+// Requests returns the names of the requests that work. The file may be nil.
+func (f *File) Requests() (names []string) {
+	if f == nil {
+		return nil
+	}
+	for _, w := range f.Working {
+		names = append(names, w.Name)
+	}
+	return names
+}
+
 // Files returns the files of all known failures. The file may be nil.
 func (f *File) Files() (names []string) {
 	if f == nil {

@@ -152,9 +152,7 @@ func (f *File) SetWorking(before *File, names []string) {
 }
 
 // Works reports whether a request worked when the file was written. The file may be nil.
-func (f *File) Works(request string) bool {
-	return f != nil && slices.ContainsFunc(f.Working, func(w Working) bool { return w.Name == request })
-}
+func (f *File) Works(request string) bool { return slices.Contains(f.Requests(), request) }
 
 // AddFailure adds a known failure, unless its file is listed.
 func (f *File) AddFailure(title, file string) {

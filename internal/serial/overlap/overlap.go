@@ -39,6 +39,8 @@ func Run(w *sim.World, suite control.Suite) {
 		case <-exited:
 			if watch.survey == nil {
 				suite.LeaveOut("its process has ended too early")
+			} else if watch.survey.usesFastHTTP {
+				suite.LeaveOut("it uses a server of Fiber or fasthttp, which terrella races does not support")
 			}
 			return
 		case read := <-watch.readings:

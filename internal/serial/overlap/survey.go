@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -26,6 +27,8 @@ type survey struct {
 	measure []string // IDs
 	result  *serial.Reference
 	open    []*openRequest
+	// usesFastHTTP says that a handler of fasthttp has made a call. No request of that package can be seen.
+	usesFastHTTP bool
 }
 
 // An openRequest is being handled. It has the lines that have made calls on the handler's goroutine, and on others.
@@ -81,6 +84,9 @@ func (s *survey) read() state.State {
 }
 
 func (s *survey) noteCall(on api.Node, path *site.Path) {
+	if len(s.open) == 0 && !s.usesFastHTTP {
+		s.usesFastHTTP = isInFastHTTP()
+	}
 	n := api.HandleOf[*sim.Node](on)
 	now, _ := kernel.Now()
 	line := withoutTests(path)
@@ -91,6 +97,22 @@ func (s *survey) noteCall(on api.Node, path *site.Path) {
 			r.own = append(r.own, line)
 		default:
 			r.others = append(r.others, line)
+		}
+	}
+}
+
+// isInFastHTTP reports whether the current goroutine serves a request for fasthttp, on which Fiber is built.
+func isInFastHTTP() bool {
+	const maxDepth = 128
+	callers := make([]uintptr, maxDepth)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for {
+		frame, hasMore := frames.Next()
+		if strings.HasPrefix(frame.Function, "github.com/valyala/fasthttp.(*Server).") {
+			return true
+		}
+		if !hasMore {
+			return false
 		}
 	}
 }
@@ -117,7 +139,8 @@ func (s *survey) add(r *openRequest, status int) {
 		noted.Header, noted.Body = nil, nil
 	} else {
 		slices.Sort(lines)
-		noted.Code = fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(slices.Compact(lines), "\n"))))
+		digest := sha256.Sum256([]byte(strings.Join(slices.Compact(lines), "\n")))
+		noted.Code = suite.Code(fmt.Sprintf("%.8x", digest), r.route.pattern())
 	}
 	s.result.Requests = append(s.result.Requests, noted)
 }
@@ -125,15 +148,9 @@ func (s *survey) add(r *openRequest, status int) {
 // statusOf returns what a handler has written to a server's writer or to a recorder, or else 0. Wrapping the writer
 // would hide its other methods from the handler.
 func statusOf(w http.ResponseWriter) int {
-	v := reflect.Indirect(reflect.ValueOf(w))
 	for _, name := range []string{"status", "Code"} {
-		if v.Kind() != reflect.Struct {
-			break
-		}
-		if f, ok := v.Type().FieldByName(name); ok && f.Type.Kind() == reflect.Int {
-			if field, err := v.FieldByIndexErr(f.Index); err == nil {
-				return int(field.Int())
-			}
+		if status := field(reflect.ValueOf(w), name); status.Kind() == reflect.Int {
+			return int(status.Int())
 		}
 	}
 	return 0

@@ -42,6 +42,7 @@ type handled struct {
 	original  *http.Request
 	goroutine uint64
 	step      uint64
+	route     *route
 }
 
 func newWatcher(w *sim.World, s control.Suite) *watcher {
@@ -72,7 +73,10 @@ func (w *watcher) serve(handler http.HandlerFunc, to http.ResponseWriter, r *htt
 		return
 	}
 	var h *handled
-	kernel.Aside(func() { h = w.add(n, handler, r, body) })
+	kernel.Aside(func() {
+		h = w.add(n, handler, r, body)
+		h.route = watchRoute(r)
+	})
 	if w.suite.StopsAt(h.ID) {
 		w.first = h
 		w.stopped <- h

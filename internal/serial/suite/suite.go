@@ -35,9 +35,13 @@ type Suite struct {
 	Tests []string
 	// LookUp returns nil for a script that has not run.
 	LookUp func(serial.Script) *serial.Reference
+	// Listed has the routes of the baseline, which keep their names.
+	Listed []string
 
 	done   int // tests
 	routes routes
+	// names has the route of each code, once the survey is done.
+	names map[string]string
 	// measured counts the requests of each code around which the stores were read, and writes has their tables.
 	measured map[string]int
 	writes   map[string][]string
@@ -67,8 +71,8 @@ func codesOf(a, b *serial.Request) [2]string {
 
 // Survey goes through the tests, and returns the next script that it lacks. It returns nil when it is done.
 func (s *Suite) Survey() (missing []serial.Script) {
-	if s.routes == nil {
-		s.routes, s.measured, s.writes = make(routes), make(map[string]int), make(map[string][]string)
+	if s.measured == nil {
+		s.measured, s.writes = make(map[string]int), make(map[string][]string)
 		s.met, s.tries = make(map[[2]string]int), make(map[[2]string]int)
 		s.accepted = make(map[string]bool)
 	}
@@ -96,7 +100,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 		}
 		for _, r := range listing.Requests {
 			if r.Status < firstError && !protocol.IsSafeMethod(r.Method) {
-				s.accepted[Shape(r.Method, r.Target)] = true
+				s.accepted[patternOrShape(&r)] = true
 			}
 		}
 		if listing.Failure != "" {
@@ -104,6 +108,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 				test, source.Count(len(listing.Requests), "request"), listing.Failure))
 		}
 	}
+	s.names = s.routes.names(s.Listed)
 	return nil
 }
 
@@ -135,13 +140,15 @@ func refusalsIn(all []serial.Request, candidates []*serial.Request) (list []pair
 	latest := make(map[string]*serial.Request)
 	for i := range all {
 		r := &all[i]
-		route := r.Handler + " " + Shape(r.Method, r.Target)
+		// A middleware may refuse a request before its router has seen it, so the shape counts too.
+		shape, pattern := r.Handler+" "+Shape(r.Method, r.Target), r.Handler+" "+patternOrShape(r)
+		before := cmp.Or(latest[shape], latest[pattern])
 		switch {
 		case protocol.IsSafeMethod(r.Method), r.Code == "": // it has not looked at any data
 		case slices.Contains(candidates, r):
-			latest[route] = r
-		case isRefused(r) && latest[route] != nil:
-			list = append(list, pair{first: latest[route], other: r})
+			latest[shape], latest[pattern] = r, r
+		case isRefused(r) && before != nil:
+			list = append(list, pair{first: before, other: r})
 		}
 	}
 	return list
@@ -156,7 +163,7 @@ func (s *Suite) routeOf(p pair, r *serial.Request) string {
 	if isRefused(r) {
 		r = p.first
 	}
-	return s.routes[codeOf(r)]
+	return s.names[codeOf(r)]
 }
 
 // hasNews reports whether some requests have a pair of code paths that too few tests have had.
@@ -284,7 +291,7 @@ func (s *Suite) breadthFirst() []pair {
 
 func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
 	route := s.routeOf(p, r)
-	isOtherValue := r != p.first && route == s.routes[codeOf(p.first)]
+	isOtherValue := r != p.first && route == s.names[codeOf(p.first)]
 	return plan.Step{Request: route, Sent: r.ID, Start: start, OtherValue: isOtherValue}
 }
 
@@ -293,23 +300,26 @@ func (s *Suite) Summary() *results.Comparison {
 	c := &results.Comparison{Warnings: s.warnings, Unread: s.unread, Tests: len(s.Tests)}
 	tables := make(map[string][]string)
 	for code, written := range s.writes {
-		tables[s.routes[code]] = distinct(slices.Concat(tables[s.routes[code]], written))
+		tables[s.names[code]] = distinct(slices.Concat(tables[s.names[code]], written))
 		c.Changed = distinct(slices.Concat(c.Changed, written))
 	}
 	c.Tables = c.Changed
 	for _, route := range slices.Sorted(maps.Keys(tables)) {
 		c.Subjects = append(c.Subjects, results.Subject{Name: route, Writes: tables[route]})
 	}
-	if idle := s.withoutEffect(tables); idle != nil {
+	if idle := s.withoutEffect(); idle != nil {
 		c.Warnings = append(slices.Clip(c.Warnings), "not checked, since they changed no data that Terrella can read: "+
 			strings.Join(idle, ", "))
 	}
 	return c
 }
 
-// withoutEffect returns the shapes of the accepted requests that belong to none of the routes in tables.
-func (s *Suite) withoutEffect(tables map[string][]string) (shapes []string) {
-	writing := slices.Collect(maps.Keys(tables))
+// withoutEffect returns the shapes of the accepted requests that belong to no route that writes.
+func (s *Suite) withoutEffect() (shapes []string) {
+	var writing []string
+	for code := range s.writes {
+		writing = append(writing, s.routes.ownName(code))
+	}
 	for _, shape := range slices.Sorted(maps.Keys(s.accepted)) {
 		if !slices.ContainsFunc(writing, func(route string) bool { return matches(route, shape) }) {
 			shapes = append(shapes, shape)

@@ -27,9 +27,12 @@ func read(code, line string) serial.Request {
 }
 
 // surveyed returns a suite whose tests send some requests, and how many of those tests were measured.
-func surveyed(tests ...[]serial.Request) (s *Suite, measured int) {
+func surveyed(tests ...[]serial.Request) (s *Suite, measured int) { return surveyedWith(nil, tests...) }
+
+// surveyedWith is like surveyed, for a baseline that lists some routes.
+func surveyedWith(listed []string, tests ...[]serial.Request) (s *Suite, measured int) {
 	results := make(map[string]*serial.Reference)
-	s = &Suite{LookUp: func(script serial.Script) *serial.Reference { return results[script.Key()] }}
+	s = &Suite{Listed: listed, LookUp: func(script serial.Script) *serial.Reference { return results[script.Key()] }}
 	for i := range tests {
 		s.Tests = append(s.Tests, fmt.Sprint("Test", i))
 	}

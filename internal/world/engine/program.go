@@ -47,6 +47,9 @@ func newProgram(t *testing.T, c testConfig, fn api.Func) (*program, *runner.Runn
 	r := runner.New(t, p, c.worlds(fn), flags)
 	p.warn, p.tellSlow = r.Warn, r.TellSlow
 	p.baseline, p.updatesBaseline = r.Baseline, r.UpdatesBaseline()
+	if c.suite != nil {
+		c.suite.Listed = r.Baseline().Requests()
+	}
 	p.references = newReferences(c.startOf(plan.Case{}), r.References(), c.suite)
 	p.byStart = map[time.Time]*references{p.references.start: p.references}
 	return p, r

@@ -13,8 +13,8 @@ import (
 //go:linkname runtime_simRequestWatcher runtime.simRequestWatcher
 func runtime_simRequestWatcher() any
 
-// simWatched is the key of a context whose request the watcher has seen.
-type simWatched struct{}
+// A context whose request the watcher has seen has a *func(*Request) under the key (*Request)(nil), which other
+// packages can name too. The watcher may set that function, to be shown the request as each inner handler gets it.
 
 // SimWatches reports whether a handler has to call SimServe instead of doing its work. That is so for the outermost
 // handler of a request, if the world has a watcher.
@@ -23,12 +23,19 @@ func SimWatches(r *Request) bool {
 		return false
 	}
 	// The preface of HTTP/2 is no request, and package h2c gives its context to all requests of the connection.
-	return r.Method != "PRI" && r.Context().Value(simWatched{}) == nil
+	if r.Method == "PRI" {
+		return false
+	}
+	show, isSeen := r.Context().Value((*Request)(nil)).(*func(*Request))
+	if isSeen && *show != nil {
+		(*show)(r)
+	}
+	return !isSeen
 }
 
 // SimServe leaves a request to the watcher, which may call the handler.
 func SimServe(handler HandlerFunc, w ResponseWriter, r *Request) {
 	defer func(own context.Context) { r.ctx = own }(r.ctx) // a test may send the request again
-	r.ctx = context.WithValue(r.Context(), simWatched{}, true)
+	r.ctx = context.WithValue(r.Context(), (*Request)(nil), new(func(*Request)))
 	runtime_simRequestWatcher().(func(HandlerFunc, ResponseWriter, *Request))(handler, w, r)
 }
