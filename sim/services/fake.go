@@ -32,8 +32,8 @@ type FakeAPI struct {
 // idempotency key only once, and refuses that key with 422 if it returns with another body.
 //
 // The node never crashes, but sweeps have it respond with 429, 503 and 500, and workload.Serial compares the requests
-// that have an effect. It takes the options [Response], [Handler], [ReadOnly], [Writes] and [IdempotencyKey]. The page
-// https://github.com/terrella-go/terrella/blob/main/docs/servers/apis.md has the defaults.
+// that have an effect. It takes the options [Response], [Handler], [ReadOnly], [Writes], [Adds], [Replaces] and
+// [IdempotencyKey]. The page https://github.com/terrella-go/terrella/blob/main/docs/servers/apis.md has the defaults.
 func Fake(w *sim.World, address string, options ...Option) *FakeAPI {
 	u, err := parseAddress(address, "http", "https")
 	if err == nil && u.Path != "" && u.Path != "/" {
@@ -47,7 +47,7 @@ func Fake(w *sim.World, address string, options ...Option) *FakeAPI {
 // an idempotency key.
 func (f *FakeAPI) Requests() []*http.Request { return f.api.Requests() }
 
-var apiOptions = []string{"Response", "Handler", "ReadOnly", "Writes", "IdempotencyKey"}
+var apiOptions = []string{"Response", "Handler", "ReadOnly", "Writes", "Adds", "Replaces", "IdempotencyKey"}
 
 // readOptions returns what the options of a function add up to. It refuses the test if they are wrong, or if the
 // address has an error.
@@ -73,6 +73,8 @@ func newAPI(w *sim.World, address *url.URL, o *server.Options) *provider.API {
 	for _, rules := range server.Given[provider.Rules](o) {
 		api.Reads = append(api.Reads, rules.Reads...)
 		api.Writes = append(api.Writes, rules.Writes...)
+		api.Adds = append(api.Adds, rules.Adds...)
+		api.Replaces = append(api.Replaces, rules.Replaces...)
 		api.Keys = append(api.Keys, rules.Keys...)
 	}
 	return api
@@ -128,6 +130,22 @@ func ReadOnly(routes ...string) Option {
 func Writes(routes ...string) Option {
 	return routesOption("Writes", routes, func(all []provider.Route) provider.Rules {
 		return provider.Rules{Writes: all}
+	})
+}
+
+// Adds says that each PUT request of some routes adds to a collection, so a later one does not make up for its loss.
+// A repeat still counts once.
+func Adds(routes ...string) Option {
+	return routesOption("Adds", routes, func(all []provider.Route) provider.Rules {
+		return provider.Rules{Adds: all}
+	})
+}
+
+// Replaces says that each PUT request of some routes replaces all that its URL has, although it looks as if it added to
+// a collection. So only the last one counts.
+func Replaces(routes ...string) Option {
+	return routesOption("Replaces", routes, func(all []provider.Route) provider.Rules {
+		return provider.Rules{Replaces: all}
 	})
 }
 

@@ -43,8 +43,10 @@ func (r relay) test(t *testing.T, expect string) {
 }
 
 // postToAPI returns the status of a request to the API, or 0.
-func postToAPI(url, key, body string) int {
-	request, _ := http.NewRequest(http.MethodPost, url, strings.NewReader(body))
+func postToAPI(url, key, body string) int { return sendToAPI(http.MethodPost, url, key, body) }
+
+func sendToAPI(method, url, key, body string) int {
+	request, _ := http.NewRequest(method, url, strings.NewReader(body))
 	request.Header.Set("Idempotency-Key", key)
 	request.Close = true
 	response, err := (&http.Client{Timeout: 2 * time.Second}).Do(request)
@@ -114,6 +116,43 @@ func TestWriteThatLooksLikeARead(t *testing.T) {
 	relay{options: []services.Option{services.Writes("GetTicket")}, handle: retrying(func(value string, _, _ int) int {
 		return postToAPI("http://pay.example/desk.v1.Desk/GetTicket", "", value)
 	})}.test(t, "^duplicated effect")
+}
+
+// Each handler sends two PUT requests to one URL. It tries the second until that succeeds, and the first only if it is
+// careful.
+func TestTwoPUTsForOneURL(t *testing.T) {
+	const contact, state = `{"contacts": [{"email": "%s@%s.example"}]}`, `{"state": "%s", "by": "%s"}`
+	for _, c := range []struct {
+		name, path, body string
+		isCareful        bool
+		options          []services.Option
+		expect           string
+	}{
+		{name: "a member is lost", path: "/contacts", body: contact, expect: "^partial effect"},
+		{name: "a member is repeated", path: "/contacts", body: contact, isCareful: true},
+		{name: "a state is skipped", path: "/jobs/7", body: state},
+		{
+			name: "declared to add", path: "/roster", body: state, expect: "^partial effect",
+			options: []services.Option{services.Adds("PUT /roster")},
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			storm := sim.Storm{Kinds: []string{"http-500", "http-503"}}
+			relay{options: c.options, storm: storm, handle: func(value string) bool {
+				put := func(word string) bool {
+					body := fmt.Sprintf(c.body, word, value)
+					return sendToAPI(http.MethodPut, "http://pay.example"+c.path, "", body) == http.StatusOK
+				}
+				for !put("first") && c.isCareful {
+					time.Sleep(time.Second)
+				}
+				for !put("second") {
+					time.Sleep(time.Second)
+				}
+				return true
+			}}.test(t, c.expect)
+		})
+	}
 }
 
 func TestMailThatIsSentAgain(t *testing.T) {

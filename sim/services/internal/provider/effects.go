@@ -13,6 +13,8 @@ import (
 // Rules are what a test has said of an API. They go before all conventions.
 type Rules struct {
 	Reads, Writes []Route
+	// Adds has the routes whose PUT requests add to a collection, and Replaces those whose last one decides alone.
+	Adds, Replaces []Route
 	// Keys has the headers and fields in which the API expects an idempotency key. If it is nil, the usual ones count.
 	Keys []string
 }

@@ -51,21 +51,18 @@ func (a *API) accepted() (calls []*Call) {
 	return calls
 }
 
-// Read returns a table for each route, with a row for each call that has had an effect. Of the PUT and DELETE requests
-// for one URL it takes the last, since that decides what the service has.
+// Read returns a table for each route, with a row for each call that has had an effect. It leaves out the PUT and DELETE
+// requests that later ones have superseded.
 func (a *API) Read() (s state.State, _ error) {
 	calls := slices.DeleteFunc(a.accepted(), func(c *Call) bool { return c.onlyReads })
-	last := make(map[string]*Call)
-	for _, c := range calls {
-		last[c.replaces()] = c
-	}
+	superseded, doubtful := supersededAmong(calls)
 	overwritten := overwrittenAmong(calls)
 	for _, c := range calls {
-		if url := c.replaces(); url != "" && last[url] != c {
+		if superseded[c] {
 			continue
 		}
 		row := slices.Concat(c.fields, c.ids)
-		if overwritten[c] {
+		if overwritten[c] || doubtful[c] {
 			row = row.With("(overwritten)", "true")
 		}
 		t := s.Table(state.Table{Name: c.table, Sent: true})
@@ -93,14 +90,6 @@ func overwrittenAmong(calls []*Call) map[*Call]bool {
 		}
 	}
 	return overwritten
-}
-
-// replaces returns the URL of a PUT or a DELETE, and "" for any other call.
-func (c *Call) replaces() string {
-	if method := c.request.Method; method == http.MethodPut || method == http.MethodDelete {
-		return c.request.URL.RequestURI()
-	}
-	return ""
 }
 
 // Requests returns a copy of each accepted request. A repeat of an idempotency key is left out.
