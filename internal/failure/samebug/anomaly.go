@@ -151,14 +151,6 @@ func merge(findings []plan.Anomaly, a plan.Anomaly) []plan.Anomaly {
 	return merge(slices.Delete(findings, i, i+1), a)
 }
 
-// BySeverity orders anomalies, the most severe first. A broken promise is worse than what follows an error.
-func BySeverity(a, b plan.Anomaly) int {
-	promise := func(a plan.Anomaly) int {
-		return slices.Index([]plan.ClientView{"", plan.SawAccepted, plan.SawRefused, plan.SawError}, a.Client)
-	}
-	return cmp.Or(promise(a)-promise(b), results.Severity(a.Kind)-results.Severity(b.Kind), ByRequest(a, b))
-}
-
 // ByRequest orders anomalies by what they are about.
 func ByRequest(a, b plan.Anomaly) int {
 	return cmp.Or(

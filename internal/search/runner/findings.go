@@ -84,7 +84,41 @@ type listedFinding struct {
 	world *search.World
 }
 
-// findings returns one finding for each flaw, the most severe first. Possibly harmless findings come last.
+// A rank says how sure it is that a finding matters.
+type rank int
+
+const (
+	damage rank = iota
+	onlyTimes
+	possiblyHarmless
+	noDamage
+)
+
+func (f listedFinding) rank() rank {
+	switch harm := samebug.HarmOf(f.Anomaly); {
+	case harm == samebug.NoDamage:
+		return noDamage
+	case f.Ignore != nil: // the judge has found it to be bookkeeping
+		return possiblyHarmless
+	case f.Minor && harm != samebug.Loss:
+		return possiblyHarmless
+	case harm != samebug.Duplicate && f.hasOnlyTimes(): // such as that of the last login
+		return onlyTimes
+	}
+	return damage
+}
+
+func (f listedFinding) hasOnlyTimes() bool {
+	c := f.world.Serial.Comparison
+	if c == nil || f.Differences == nil {
+		return false
+	}
+	return !slices.ContainsFunc(f.Differences, func(d plan.Difference) bool {
+		return d.How != plan.Column || !slices.Contains(c.Times, d.Where)
+	})
+}
+
+// findings returns one finding for each flaw, the most severe first.
 func (list sightings) findings() (all []listedFinding) {
 	for _, a := range samebug.Findings(list.all()) {
 		own := list.of(a)
@@ -100,13 +134,7 @@ func (list sightings) findings() (all []listedFinding) {
 		}
 		all = append(all, f)
 	}
-	rank := func(f listedFinding) int {
-		if f.Minor {
-			return 1
-		}
-		return 0
-	}
-	slices.SortStableFunc(all, func(a, b listedFinding) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(all, func(a, b listedFinding) int { return cmp.Compare(a.rank(), b.rank()) })
 	return all
 }
 
@@ -127,18 +155,24 @@ func (s *testSearch) collects(w search.World) bool {
 	if len(w.Failure.Anomalies) == 0 || w.SpoilsProcess() || s.t.Failed() {
 		return false
 	}
-	return w.Serial.Advice.Minor || !s.seeksPlanted()
+	return !isSevere(w) || !s.seeksPlanted()
+}
+
+// isSevere reports whether a world's finding is worth ending the search early.
+func isSevere(w search.World) bool {
+	showsDamage := func(a plan.Anomaly) bool { return samebug.HarmOf(a) != samebug.NoDamage }
+	return !w.Serial.Advice.Minor && slices.ContainsFunc(w.Failure.Anomalies, showsDamage)
 }
 
 // collect notes a finding, and tells the user at once of the first one, and of the first that is not minor.
 func (s *testSearch) collect(w search.World) {
-	isFirst, isSevere := s.found == nil, !w.Serial.Advice.Minor
+	isFirst, severe := s.found == nil, isSevere(w)
 	if s.found.add(w, w.Failure.Anomalies, false) && s.isOfSuite() {
 		s.investigateAtOnce()
-	} else if (isFirst || isSevere && !s.hasSevere) && !s.seeksPlanted() {
+	} else if (isFirst || severe && !s.hasSevere) && !s.seeksPlanted() {
 		s.console.Found(w.Outcome)
 	}
-	s.hasSevere = s.hasSevere || isSevere
+	s.hasSevere = s.hasSevere || severe
 }
 
 // hasSeenEnough reports after each world whether the search ends because of its findings. With -sim.since it ends at

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -38,6 +39,47 @@ func TestEachFindingHasAWorld(t *testing.T) {
 					t.Fatalf("there is no finding in %+v", list.all())
 				}
 			}
+		}
+	}
+}
+
+func TestGravestFindingComesFirst(t *testing.T) {
+	const accepted, failed = plan.SawAccepted, plan.SawError
+	minor, bookkeeping := results.Advice{Minor: true}, results.Advice{Minor: true, Ignore: []string{"jobs.tries"}}
+	ordered := []struct {
+		kind   string
+		client plan.ClientView
+		how    plan.How
+		where  string
+		advice results.Advice
+	}{
+		{results.Panicked, "", plan.Message, "nil map", results.Advice{}},
+		{results.LostEffect, accepted, plan.Missing, "orders", results.Advice{}},
+		{results.PartialEffect, accepted, plan.Missing, "mail", results.Advice{}},
+		{results.NoSerialOrder, accepted, plan.Column, "GET /queue.size", minor},
+		{results.DuplicatedEffect, accepted, plan.Extra, "mail", results.Advice{}},
+		{results.DuplicatedEffect, failed, plan.Extra, "charges", results.Advice{}},
+		{results.NoSerialOrder, accepted, plan.Extra, "notes", results.Advice{}},
+		{results.PartialEffect, failed, plan.Missing, "mail", results.Advice{}},
+		{results.PartialEffect, accepted, plan.Column, "users.last_login", results.Advice{}},
+		{results.NoSerialOrder, accepted, plan.Column, "jobs.tries", bookkeeping},
+		{results.NoSerialOrder, accepted, plan.Column, results.ResponseTable + "POST /a.total", minor},
+		{results.UnfinishedRequest, failed, plan.Missing, "mail", minor},
+		{results.UncheckedWrite, "", plan.Column, "orders.note", results.Advice{}},
+	}
+	var list sightings
+	var want []string
+	for i, c := range slices.Backward(ordered) {
+		a := plan.Anomaly{Kind: c.kind, Client: c.client, Request: string(rune('z' - i))}
+		a = a.Adding(plan.Difference{How: c.how, Where: c.where})
+		world := search.World{Outcome: &pool.Outcome{}}
+		world.Serial = &results.Serial{Advice: c.advice, Comparison: &results.Comparison{Times: []string{"users.last_login"}}}
+		list.add(world, []plan.Anomaly{a}, false)
+		want = slices.Insert(want, 0, a.Title())
+	}
+	for i, f := range list.findings() {
+		if f.Title() != want[i] {
+			t.Errorf("finding %d is %q; want %q", i+1, f.Title(), want[i])
 		}
 	}
 }
