@@ -90,7 +90,7 @@ func TestFurtherSeedsIncludeThoseOfALargerBudget(t *testing.T) {
 	for _, budget := range []time.Duration{time.Second / 2, time.Second, 4 * time.Second} {
 		update, plain := seedsOf(budget, true), seedsOf(budget*3/2, false)
 		if len(update) < len(plain) || !slices.Equal(update[:len(plain)], plain) {
-			t.Errorf("with a budget of %v, the %d seeds don't begin with the %d of a larger one", budget, len(update), len(plain))
+			t.Errorf("with %v, the %d seeds don't begin with the %d of a larger budget", budget, len(update), len(plain))
 		}
 	}
 }

@@ -77,6 +77,7 @@ func ExampleFake() {
 				services.Response("POST /v1/charges", 201, `{"id": "ch_$number", "amount": ${request.amount}}`),
 				services.ReadOnly("POST /v1/quotes"), services.IdempotencyKey("X-Request-Token"))
 			services.Fake(w, "sms.example", services.Writes("GET /send"), services.Handler(http.NotFoundHandler()))
+			services.Fake(w, "crm.example", services.Adds("PUT /roster"), services.Replaces("PUT /carts/{id}/items"))
 			w.Main("api", "./cmd/api")
 			w.Run(time.Minute)
 			for _, r := range chat.Requests() {

@@ -67,13 +67,14 @@ func TestGravestFindingComesFirst(t *testing.T) {
 		{results.UnfinishedRequest, failed, plan.Missing, "mail", minor},
 		{results.UncheckedWrite, "", plan.Column, "orders.note", results.Advice{}},
 	}
+	comparison := &results.Comparison{Times: []string{"users.last_login"}}
 	var list sightings
 	var want []string
 	for i, c := range slices.Backward(ordered) {
 		a := plan.Anomaly{Kind: c.kind, Client: c.client, Request: string(rune('z' - i))}
 		a = a.Adding(plan.Difference{How: c.how, Where: c.where})
 		world := search.World{Outcome: &pool.Outcome{}}
-		world.Serial = &results.Serial{Advice: c.advice, Comparison: &results.Comparison{Times: []string{"users.last_login"}}}
+		world.Serial = &results.Serial{Advice: c.advice, Comparison: comparison}
 		list.add(world, []plan.Anomaly{a}, false)
 		want = slices.Insert(want, 0, a.Title())
 	}

@@ -28,7 +28,7 @@ func TestNamesOfRoutes(t *testing.T) {
 			nil, []string{"POST /likes", "POST /stars"},
 		},
 		{"a procedure", requests{create}, nil, []string{"POST /shop.v1.CartService/Create"}},
-		{"a procedure that is listed by its shape", requests{create}, []string{"POST /*/Create"}, []string{"POST /*/Create"}},
+		{"a listed procedure", requests{create}, []string{"POST /*/Create"}, []string{"POST /*/Create"}},
 		{"a pattern that is listed by a guess", requests{visit("a", visits, "ann")}, ann, ann},
 		{"and a new test of another branch", requests{visit("b", visits, "bob"), visit("a", visits, "ann")}, ann, ann},
 		{"a new test without a pattern", requests{visit("a", "", "bob"), visit("a", "", "ann")}, ann, ann},
