@@ -160,7 +160,7 @@ func (w *World) begin() {
 			config.Link = localNetwork
 		}
 		if w.serial.beginningTwin().Slow {
-			config.Link = simnet.Link{Latency: simnet.Uniform{Min: slowCall, Max: slowCall}}
+			config.Link = simnet.Link{Latency: simnet.Constant(slowCall)}
 		}
 		network, err := simnet.New(config)
 		if err != nil {
