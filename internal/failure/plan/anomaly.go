@@ -27,6 +27,9 @@ type Anomaly struct {
 	PowerFailure bool `json:"power_failure,omitempty"`
 }
 
+// UncheckedWrite is the kind of an anomaly whose differences are those that a test would not notice.
+const UncheckedWrite = "unchecked write"
+
 // WithBurst stands for the other requests of a burst.
 const WithBurst = "a burst"
 
@@ -109,10 +112,15 @@ func (a Anomaly) Title() string {
 
 // Details lists the differences in words, with one phrase for each way to differ.
 func (a Anomaly) Details() (phrases []string) {
-	for _, way := range []struct {
+	type way struct {
 		how    How
 		prefix string
-	}{{Missing, "rows missing from "}, {Extra, "extra rows in "}, {Column, "wrong values in "}, {Message, ""}} {
+	}
+	ways := []way{{Missing, "rows missing from "}, {Extra, "extra rows in "}, {Column, "wrong values in "}, {Message, ""}}
+	if a.Kind == UncheckedWrite { // nothing has gone wrong yet
+		ways = []way{{Missing, "writes to "}, {Column, "values in "}, {Message, ""}}
+	}
+	for _, way := range ways {
 		var places []string
 		for _, d := range a.Differences {
 			if d.How == way.how {

@@ -24,7 +24,7 @@ const (
 	// UnfinishedRequest is a partial effect that the client's retry completes.
 	UnfinishedRequest = "unfinished request"
 	// UncheckedWrite is a write whose loss or damage the test would not notice.
-	UncheckedWrite = "unchecked write"
+	UncheckedWrite = plan.UncheckedWrite
 	// OverlappingResponses is only a warning, since most of its findings in public services are harmless.
 	OverlappingResponses = "overlapping responses"
 )

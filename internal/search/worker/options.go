@@ -49,6 +49,9 @@ type Options struct {
 	Waived []results.Waiver `json:"waived,omitempty"`
 	// Cover asks for Outcome.Handlers. It has no effect together with Record.
 	Cover bool `json:"cover,omitempty"`
+	// OnlyOwnData leaves out the findings that the references of workload.Serial have by themselves. Those would keep a
+	// world without faults from passing.
+	OnlyOwnData bool `json:"onlyOwnData,omitempty"`
 	// Exact has work take no time, as sim.Config.ExactTime does.
 	Exact bool `json:"exact,omitempty"`
 	// MaxSteps, if it is not 0, lowers the test's own limit.

@@ -111,6 +111,7 @@ func keptEvents(h worker.Options) int {
 func (w *World) observe(h worker.Options) {
 	sv := &w.injector.Surveyor
 	w.checksInput = h.Check
+	w.serial.onlyOwnData = h.OnlyOwnData
 	w.injector.Meet = h.RecordTriggers
 	if h.RecordTriggers && h.Record {
 		sv.NoteCalls()

@@ -37,6 +37,9 @@ type serialWorld struct {
 	// standsIn says that the world is a failing reference, which runs in the place of a world that needs it.
 	standsIn bool
 
+	// onlyOwnData is worker.Options.OnlyOwnData.
+	onlyOwnData bool
+
 	begun      bool
 	usedSetup  bool         // of its scenario
 	usedSteps  bool         // likewise
@@ -214,7 +217,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 		if first == nil && w.failsTest() {
 			return
 		}
-		if found.OfReferences && c.seeksOther(found) { // it would keep any run from passing, such as that failure's twin
+		if found.OfReferences && c.seeksOther(found) { // it would keep any run from passing
 			continue
 		}
 		if found.Kind == results.OverlappingResponses {
@@ -236,7 +239,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 // seeksOther reports whether the world runs for the sake of another failure than a finding.
 func (c serialControl) seeksOther(found serial.Finding) bool {
 	wanted := c.w.accepted.wanted
-	return wanted != nil && !samebug.ShowsAny(found.Anomalies, wanted.Anomalies)
+	return c.w.serial.onlyOwnData || wanted != nil && !samebug.ShowsAny(found.Anomalies, wanted.Anomalies)
 }
 
 // failureOf returns the failure for a finding. If the baseline has a part of that, the message begins with the rest.

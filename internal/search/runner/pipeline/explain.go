@@ -61,7 +61,7 @@ func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twin
 	if e.Run.Failure == "" {
 		return e
 	}
-	twin := twinRecorder{Pipeline: p, focus: e.Run.Focus()}
+	twin := twinRecorder{Pipeline: p, focus: e.Run.Focus(), hasFaults: len(o.Detail().Begun) > 0}
 	if given := o.Case.Preemptions(); given != nil && twin.passes(o.Case.WithPreemptions(given.WithoutLast())) {
 		known.Unpreempted = twin.trace()
 	}
@@ -82,6 +82,7 @@ func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twin
 type twinRecorder struct {
 	*Pipeline
 	focus     uint64
+	hasFaults bool // in the failing run
 	passing   *pool.Outcome
 	stoppedAt time.Duration // 0 if its test has run to its end
 }
@@ -91,7 +92,7 @@ func (t *twinRecorder) passes(c plan.Case) bool {
 		return false
 	}
 	t.Observer.Step("looking for a similar run that passes")
-	o := t.Host.Run(pool.Task{Case: c, Options: worker.Options{Record: true, Focus: t.focus}})
+	o := t.Host.Run(pool.Task{Case: c, Options: worker.Options{Record: true, Focus: t.focus, OnlyOwnData: t.hasFaults}})
 	if !o.Passed() || o.Skipped != "" {
 		return false
 	}
