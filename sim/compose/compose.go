@@ -238,7 +238,9 @@ func (s *Stack) container(r *running) control.Container {
 	c.Advice = func() string { return s.advice(r) }
 	c.Daemon, c.Sharing = c.Daemon && !r.job, s.choice.shares[r.Name]
 	if r.real != nil && !r.job {
-		c.Storage = r.login.Storage
+		if c.Storage = r.login.Storage; c.Storage.Open == nil {
+			c.Storage = r.real.Storage
+		}
 	}
 	if s.options.restart && c.Restart == api.RestartNever {
 		c.Restart = api.RestartOnFailure

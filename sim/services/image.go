@@ -38,7 +38,7 @@ func Image(w *sim.World, name, reference string, options ...Option) *Server {
 	if err != nil {
 		control.OfWorld(w).Refuse(fmt.Sprintf("services: node %s: %v", name, err))
 	}
-	s.Kind, s.Container = k, k.real.Fill(control.Container{Name: name})
+	s.Kind, s.Container = k, k.real.Fill(control.Container{Name: name, Storage: k.real.Storage})
 	ports := portsOf(&s.Options)
 	if s.Container.Listen = (control.Listen{Service: name, Ports: ports, Required: true}); ports == nil {
 		s.Container.Listen.Ports, s.Container.Listen.Required = k.real.Ports, k.real.Serves

@@ -54,6 +54,8 @@ func init() {
 		goserver.Images(etcd.Bitnami, "bitnami/etcd", "bitnamilegacy/etcd").WithSigns(etcdSigns),
 	)
 
+	image.Storages = append(image.Storages, redis.ImageStorage)
+
 	image.Configured = func(w *sim.World, c control.Container, s *image.Server, options any) func() *sim.Node {
 		return database.Start(w, c, s.Kind.(server.Kind), listOf(options.([]Option))...).Primary
 	}

@@ -27,6 +27,8 @@ type Real struct {
 	Health *stack.Health // nil without a check
 	// Serves says that it has to open one of its ports. They bind only the image's own command, without a health check.
 	Serves bool
+	// Storage says how its data is read, if it runs a server that one of Storages knows.
+	Storage control.Storage
 
 	image     *images.Image
 	container control.Container // what the image decides of one
@@ -123,7 +125,10 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 		}
 	}
 	slices.Sort(r.Ports)
-	r.Serves = r.Ports != nil && r.Health == nil && o.Entrypoint == nil && o.Command == nil
+	hasOwnCommand := o.Entrypoint == nil && o.Command == nil
+	r.Serves = r.Ports != nil && r.Health == nil && hasOwnCommand
+	startup := Startup{Args: args, HasOwnCommand: hasOwnCommand, Env: r.container.Env, Ports: r.Ports, image: m, root: root}
+	r.Storage = startup.storage()
 	return r, nil
 }
 

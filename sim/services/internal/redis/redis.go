@@ -4,7 +4,6 @@ package redis
 import (
 	"bufio"
 	"context"
-	"fmt"
 	"io"
 	"io/fs"
 	"net"
@@ -94,11 +93,7 @@ func exchange(conn net.Conn, password string, command []string) (answer string) 
 	}
 	in := bufio.NewReader(conn)
 	for _, words := range commands {
-		request := fmt.Appendf(nil, "*%d\r\n", len(words))
-		for _, word := range words {
-			request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(word), word)
-		}
-		conn.Write(request) // if this fails, so does the reading
+		conn.Write(appendCommand(nil, words)) // if this fails, so does the reading
 		line, _ := in.ReadString('\n')
 		answer = strings.TrimSpace(line)
 	}

@@ -12,6 +12,6 @@ func FuzzSettings(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text, arg string) {
 		files := []stack.File{{Path: "/a", Data: []byte(text)}}
 		r := recipe.NewReader(&stack.Service{Files: files}, arg)
-		(&redis{Reader: r, conf: "/a", args: []string{arg}}).setting("port")
+		(&redis{Reader: r, conf: "/a", args: []string{arg}}).storage()
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"strconv"
-	"strings"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -45,12 +44,7 @@ func (r replication) ask(ctx context.Context, s *server.Instance, command ...str
 
 // info returns what the command INFO says, by name.
 func (r replication) info(ctx context.Context, s *server.Instance) map[string]string {
-	all := make(map[string]string)
-	for line := range strings.Lines(r.ask(ctx, s, "INFO")) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
-		all[name] = value
-	}
-	return all
+	return parseInfo(r.ask(ctx, s, "INFO"))
 }
 
 // Refusal looks for the error code READONLY at the beginning of a line.

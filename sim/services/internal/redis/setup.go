@@ -102,6 +102,7 @@ func (r *redis) serve() appendLog {
 		r.Port = r.setting("tls-port")
 	}
 	r.offerClient()
+	r.Login.Storage = r.storage()
 	log := appendLog{r.Absolute(cmp.Or(r.setting("dir"), ".")), cmp.Or(r.setting("appenddirname"), "appendonlydir"),
 		cmp.Or(r.setting("appendfilename"), "appendonly.aof")}
 	folder := r.Absolute(log.directory())

@@ -174,7 +174,7 @@ func (s *Instance) Start(w *sim.World) {
 		step, ready = g.Step(s), s.askFromOutside
 	}
 	s.Container.Steps, s.Container.Server = []control.Step{step}, true
-	s.Container.Storage.Server = s.firstName()
+	s.Container.Storage.Server = cmp.Or(s.Container.Storage.Server, s.firstName())
 	if own := s.Container.Changes; own != nil || s.Changes != nil {
 		s.Container.Changes = func(files *hooks.Image) []trace.ChangeLog {
 			if s.Changes != nil {
