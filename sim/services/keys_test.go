@@ -56,6 +56,11 @@ func TestTablesOfRedis(t *testing.T) {
 			"shop:*[key] [[{key shop:open} {value yes}]]",
 			"tags[key member] [[{key tags} {member a}] [{key tags} {member b}]]",
 			"user:*[key field] [[{key user:ann} {field a} {value 1}] [{key user:ann} {field b} {value 2}]]")
+		store := control.OfWorld(w).Serial().Stores()["redis"][0]
+		want := []string{"asynq:*", "events", "lock:*", "shop:*", "shop:jobs:*"}
+		if got := store.(interface{ Omitted() []string }).Omitted(); !slices.Equal(got, want) {
+			w.Errorf("the readings have left out %q; want %q", got, want)
+		}
 	})
 }
 

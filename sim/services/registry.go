@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/kafka"
 	"github.com/terrella-go/terrella/sim/services/internal/mariadb"
+	"github.com/terrella-go/terrella/sim/services/internal/mongodb"
 	"github.com/terrella-go/terrella/sim/services/internal/nats"
 	"github.com/terrella-go/terrella/sim/services/internal/nginx"
 	"github.com/terrella-go/terrella/sim/services/internal/pgbouncer"
@@ -54,7 +55,7 @@ func init() {
 		goserver.Images(etcd.Bitnami, "bitnami/etcd", "bitnamilegacy/etcd").WithSigns(etcdSigns),
 	)
 
-	image.Storages = append(image.Storages, redis.ImageStorage)
+	image.Storages = append(image.Storages, redis.ImageStorage, mongodb.ImageStorage)
 
 	image.Configured = func(w *sim.World, c control.Container, s *image.Server, options any) func() *sim.Node {
 		return database.Start(w, c, s.Kind.(server.Kind), listOf(options.([]Option))...).Primary

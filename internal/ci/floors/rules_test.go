@@ -204,7 +204,8 @@ var rules = []rule{
 		"disk faults hooks kernel kernel/patched kernel/turn " +
 		"machine machine/provision net trace sim control image stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
-		"sim/services/internal/expiry sim/services/internal/tools requests serial/state",
+		"sim/services/internal/bson sim/services/internal/expiry sim/services/internal/scram " +
+		"sim/services/internal/tools requests serial/state",
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults " +
 		"hooks kernel reexec reexec/link sim stackplan control docker image " +

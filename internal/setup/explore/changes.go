@@ -15,7 +15,7 @@ import (
 type Changes struct {
 	// Tables include buckets and mail, as in package state.
 	Tables []string
-	// Servers are queues and caches, whose data is not read.
+	// Servers are queues and caches, whose data is not read in full.
 	Servers []string
 	// Reads are the GET requests whose results it changes. Only a dry run looks at those.
 	Reads []string

@@ -62,7 +62,7 @@ type Guesses struct {
 type System interface {
 	// Read returns the data that workload.Serial would compare.
 	Read() (state.State, error)
-	// Calls returns the possible writes to unreadable servers, such as Redis, since the previous call.
+	// Calls returns the possible writes to servers that are not read in full, such as Redis, since the previous call.
 	Calls() []Call
 	// MoveSequences does to generated ids what workload.Serial does after Connect.
 	MoveSequences() error

@@ -25,6 +25,9 @@ type stack interface {
 // A login is a *services.LoginProvider.
 type login interface{ Token(claims string) string }
 
+// A partialStore is read without its queues and its short-lived data, as Redis is.
+type partialStore interface{ Omitted() []string }
+
 // A system implements explore.System.
 type system struct {
 	inside   control.Serial
@@ -77,6 +80,11 @@ func (s *system) MoveSequences() error {
 
 func (s *system) Calls() []explore.Call {
 	unread := s.inside.Unread()
+	for server, stores := range s.inside.Stores() {
+		if _, ok := stores[0].(partialStore); ok {
+			unread = append(unread, server)
+		}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	calls := s.calls

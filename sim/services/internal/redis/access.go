@@ -26,7 +26,9 @@ func (r *redis) storage() control.Storage {
 	case r.setting("cluster-enabled") == "yes": // a generated key would be on another node in each run
 	default:
 		open := func(node any, _ bool) control.Store {
-			return &store{node: node.(*sim.Node), port: port, account: account, queues: newQueues()}
+			return &store{
+				node: node.(*sim.Node), port: port, account: account, queues: newQueues(), omitted: make(map[string]bool),
+			}
 		}
 		// A Sentinel may promote this replica, and it then has the data of its primary.
 		primary, _, _ := strings.Cut(cmp.Or(r.setting("replicaof"), r.setting("slaveof")), " ")

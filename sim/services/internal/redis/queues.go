@@ -41,11 +41,19 @@ func (q *queues) withoutLibraries(ids []keyID) []keyID {
 	return slices.DeleteFunc(ids, q.isOfLibrary)
 }
 
-func (q *queues) isOfLibrary(id keyID) bool {
+// libraryOf returns the prefix of a library's key with a star, as in "asynq:*", or "" for any other key.
+func libraryOf(key string) string {
 	for _, prefix := range libraryPrefixes {
-		if strings.HasPrefix(id.name, prefix) {
-			return true
+		if strings.HasPrefix(key, prefix) {
+			return prefix + "*"
 		}
+	}
+	return ""
+}
+
+func (q *queues) isOfLibrary(id keyID) bool {
+	if libraryOf(id.name) != "" {
+		return true
 	}
 	for _, namespace := range q.workNamespaces {
 		rest, isInside := strings.CutPrefix(id.name, namespace.name+":")

@@ -2,8 +2,10 @@ package redis
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -27,6 +29,8 @@ type store struct {
 	account account
 	expiry  expiry.Memory[key]
 	queues  queues
+	// omitted has the families in which a reading has left out a key.
+	omitted map[string]bool
 }
 
 // A keyID identifies a key of a server.
@@ -94,7 +98,7 @@ func (s *store) readKeys(c connection) ([]key, error) {
 		if err != nil {
 			return nil, err
 		}
-		keys, err := describe(c, s.queues.withoutLibraries(ids), now)
+		keys, err := describe(c, s.queues.withoutLibraries(slices.Clone(ids)), now)
 		if err != nil {
 			return nil, err
 		}
@@ -103,9 +107,24 @@ func (s *store) readKeys(c connection) ([]key, error) {
 			return nil, err
 		}
 		all = append(all, keys...)
+		s.noteOmitted(ids, keys)
 	}
 	return s.expiry.Complete(all, now), nil
 }
+
+// noteOmitted is given the keys of a database, and the ones among them that are compared, both in order.
+func (s *store) noteOmitted(ids []keyID, compared []key) {
+	for _, id := range ids {
+		if len(compared) > 0 && compared[0].keyID == id {
+			compared = compared[1:]
+		} else {
+			s.omitted[cmp.Or(libraryOf(id.name), familyOf(id.name))] = true
+		}
+	}
+}
+
+// Omitted returns the families of the short-lived keys and of the queues that readings have left out so far.
+func (s *store) Omitted() []string { return slices.Sorted(maps.Keys(s.omitted)) }
 
 // greet logs in, and returns the databases that have keys, and the time on the server's clock.
 func (s *store) greet(c connection) (databases []int, now time.Time, _ error) {
