@@ -3,7 +3,6 @@ package generated
 import (
 	"context"
 	"encoding/binary"
-	"encoding/json"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -19,8 +18,9 @@ const callTimeout = 2 * time.Second
 // A database runs serializable transactions on a node of its own. A client registers a transaction in shared memory and
 // sends its number over TCP. So a fault can lose the transaction or only its response, or delay it beyond the timeout.
 type database struct {
-	mu     sync.Mutex // guards tables
+	mu     sync.Mutex // guards tables and mirror
 	tables *tables
+	mirror *mirror // nil unless the tables are read from Redis
 
 	// latest is the head of a lock-free list, because a client that is killed or stalled must not block the database.
 	latest atomic.Pointer[transaction]
@@ -70,6 +70,9 @@ func (db *database) serveConn(conn net.Conn) {
 	}
 	db.mu.Lock()
 	tx.run(db.tables)
+	if db.mirror != nil {
+		db.mirror.update(db.tables)
+	}
 	db.mu.Unlock()
 	binary.Write(conn, binary.BigEndian, number)
 }
@@ -103,5 +106,5 @@ func query[T any](db *database, run func(*tables) T) (T, error) {
 func (db *database) state(context.Context, *workload.HTTP) (any, error) {
 	db.mu.Lock()
 	defer db.mu.Unlock()
-	return json.Marshal(db.tables)
+	return db.tables.document()
 }

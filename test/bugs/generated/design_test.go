@@ -24,6 +24,8 @@ type design struct {
 	start    time.Time
 	samples  sampleKind
 
+	variations
+
 	queue queueDesign
 	job   jobDesign
 
@@ -85,10 +87,18 @@ func (d *design) isAffordable() bool {
 
 // generate returns the design and the flaw of a seed. Consecutive seeds go through all flaws.
 func generate(seed uint64) (*design, flaw) {
-	f := flaws[seed%uint64(len(flaws))]
+	isVaried, choices := seed >= firstVariedSeed, flaws
+	if isVaried {
+		choices = slices.Concat(flaws, flawsOfStructure)
+	}
+	f := choices[seed%uint64(len(choices))]
 	random := rand.New(rand.NewPCG(seed, 0))
 	for {
-		if d := drawDesign(random); f.fits(d) && d.isAffordable() {
+		d := drawDesign(random)
+		if isVaried {
+			d.vary(random)
+		}
+		if f.fits(d) && d.isAffordable() {
 			return d, f
 		}
 	}
@@ -158,10 +168,14 @@ func (d *design) String() string {
 		addIf(d.idOffset != randomOffset, "offset of %d", d.idOffset)
 	}
 	parts = append(parts, string(d.times), string(d.samples))
+	addIf(d.layout != flatLists, "%s", d.layout)
+	addIf(d.response != idInField, "%s", d.response)
+	addIf(d.hasLines, "lines")
 	addIf(!d.start.IsZero(), "start in %d", d.start.Year())
 	addIf(d.hasQueue(), "outbox with %s polled every %v by %d", d.queue.kind, d.queue.period, d.queue.replicas)
 	addIf(d.queue.kind == leaseQueue, "lease of %v", d.queue.lease)
 	addIf(d.queue.charges, "charges")
+	addIf(d.chargesByPath, "ids in their paths")
 	addIf(d.hasJob(), "job every %v for rows due after %v", d.job.period, d.job.dueAfter)
 	addIf(d.job.onTheClock, "on the clock")
 	addIf(d.heartbeatPeriod > 0, "heartbeat every %v", d.heartbeatPeriod)

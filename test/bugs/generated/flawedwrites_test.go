@@ -1,6 +1,9 @@
 package generated
 
-import "crypto/rand"
+import (
+	"crypto/rand"
+	"sync/atomic"
+)
 
 // The methods in this file replace service.storeCorrectly. Each has one flaw.
 
@@ -102,4 +105,28 @@ func (s *service) checkThenAct(w *write, in input) (result, error) {
 		}
 		return w.apply(t, in)
 	})
+}
+
+// swapLinesOnRetry gives each line the quantity of the other if the first attempt has lost its response.
+func (s *service) swapLinesOnRetry(w *write, in input) (result, error) {
+	var attempts atomic.Int32
+	return s.transact(func(t *tables) result {
+		stored := w.checkAndApply(t, in)
+		if attempts.Add(1) == 2 && !stored.refused {
+			lines := t.record(w.table, stored.id).Lines
+			lines[0].Quantity, lines[1].Quantity = lines[1].Quantity, lines[0].Quantity
+		}
+		return stored
+	})
+}
+
+// respondWithLatest keeps its result in a variable of all handlers, while it makes one more call.
+func (s *service) respondWithLatest(w *write, in input) (result, error) {
+	stored, err := s.storeCorrectly(w, in)
+	if err != nil {
+		return stored, err
+	}
+	s.latest.Store(&stored)
+	s.db.exec(func(*tables) {})
+	return *s.latest.Load(), nil
 }

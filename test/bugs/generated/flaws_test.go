@@ -138,6 +138,23 @@ var flaws = []flaw{
 	{name: jobMarksLast, needs: []condition{(*design).hasJob}, properties: duplicated},
 }
 
+// flawsOfStructure leave the same values in the data and in the responses, but in the wrong places. Only the seeds from
+// firstVariedSeed on have them.
+var flawsOfStructure = []flaw{
+	{
+		name:       "retry swaps the quantities of two lines",
+		needs:      []condition{retries, hasLines},
+		properties: []string{"no serial order", "partial effect"},
+		store:      (*service).swapLinesOnRetry,
+	},
+	{
+		name:       "client gets the id of another client's record",
+		needs:      []condition{hasNotes, neverRefuses, not(omitsID)},
+		properties: []string{"no serial order"},
+		store:      (*service).respondWithLatest,
+	},
+}
+
 type condition func(*design) bool
 
 func not(holds condition) condition { return func(d *design) bool { return !holds(d) } }
@@ -147,6 +164,8 @@ func renews(d *design) bool          { return d.subject == renewal }
 func hasOneWrite(d *design) bool     { return len(d.writes) == 1 }
 func hasClientKeys(d *design) bool   { return d.clientKeys }
 func retries(d *design) bool         { return d.retries }
+func hasLines(d *design) bool        { return d.hasLines }
+func hasNotes(d *design) bool        { return d.notes }
 func omitsID(d *design) bool         { return d.omitsID }
 func refusesByStatus(d *design) bool { return d.errors.usesStatus() }
 func hasLeases(d *design) bool       { return d.queue.kind == leaseQueue }

@@ -4,6 +4,8 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	mathrand "math/rand/v2"
+	"strings"
 	"time"
 )
 
@@ -18,7 +20,36 @@ const (
 	randomText idFormat = "random text"
 	uuids      idFormat = "UUIDs"
 	counters   idFormat = "counters"
+
+	smallLetters idFormat = "8 small letters"
+	mixedLetters idFormat = "6 letters"
+	shortHex     idFormat = "4 hexadecimal digits"
+	shortNumbers idFormat = "random numbers of 4 digits"
 )
+
+// drawShort returns an id in one of the formats whose ids may collide, or nil for any other format.
+func (f idFormat) drawShort() id {
+	const small = "abcdefghijklmnopqrstuvwxyz"
+	switch f {
+	case smallLetters:
+		return drawText(small, 8)
+	case mixedLetters:
+		return drawText(small+strings.ToUpper(small), 6)
+	case shortHex:
+		return drawText("0123456789abcdef", 4)
+	case shortNumbers:
+		return 1000 + mathrand.Int64N(9000)
+	}
+	return nil
+}
+
+func drawText(alphabet string, length int) string {
+	text := make([]byte, length)
+	for i := range text {
+		text[i] = alphabet[mathrand.IntN(len(alphabet))]
+	}
+	return string(text)
+}
 
 func newUUID() string {
 	var b [16]byte

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -65,6 +66,9 @@ func TestServices(t *testing.T) {
 	for _, seed := range seeds() {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			d, f := generate(seed)
+			if _, err := installed.Redis(); err != nil && d.layout.isInRedis() {
+				t.Skip(err)
+			}
 			t.Logf("design: %v; flaw: %s", d, f.name)
 			correct := testCorrect(t, d)
 			flawed := testFlawed(t, d, f)

@@ -125,7 +125,11 @@ func (d delivery) acknowledge(t *tables) {
 // charge calls the outside API once.
 func (s *service) charge(d delivery) error {
 	body := fmt.Sprintf(`{"reference": "%v", "amount": 30}`, d.Record)
-	request, err := http.NewRequest("POST", paymentsURL+"/v1/charges", strings.NewReader(body))
+	url := paymentsURL + "/v1/charges"
+	if s.chargesByPath {
+		url = fmt.Sprintf("%s/v1/references/%v/charges", paymentsURL, d.Record)
+	}
+	request, err := http.NewRequest("POST", url, strings.NewReader(body))
 	if err != nil {
 		return err
 	}

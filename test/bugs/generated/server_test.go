@@ -85,7 +85,7 @@ func (s *service) handler(w *write) http.HandlerFunc {
 		case s.omitsID && w == s.subject:
 			s.errors.writeSuccess(response, object{"accepted": true})
 		default:
-			s.errors.writeSuccess(response, object{"id": stored.id})
+			s.errors.writeSuccess(response, s.response.body(w.table, stored))
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
@@ -15,16 +16,23 @@ type service struct {
 	*design
 	planted flaw // the zero flaw for a correct service
 	db      *database
+	// latest is shared by all handlers of a service with the flaw that responds with it.
+	latest atomic.Pointer[result]
 }
 
 // world returns the function that starts the service in a world, and tests it with Serial.
 func (d *design) world(planted flaw) func(*sim.World) {
 	return func(w *sim.World) {
 		s := &service{design: d, planted: planted, db: &database{tables: newTables(d)}}
+		serial := workload.Serial[*workload.HTTP]{Requests: d.requests(), State: s.db.state}
+		if d.layout.isInRedis() {
+			services.Redis(w, "redis").MarkExternal()
+			s.db.mirror = new(mirror)
+			s.db.mirror.update(s.db.tables)
+			serial.State = nil
+		}
 		s.startNodes(w)
-		workload.Run(w,
-			workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
-			workload.Serial[*workload.HTTP]{Requests: d.requests(), State: s.db.state})
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP}, serial)
 	}
 }
 
@@ -72,11 +80,14 @@ func (d *design) requestBody(w *write) string {
 		fields = append(fields, `"note": "$value"`)
 	}
 	if w == refund {
-		reference := "${orders.id}"
+		path := "orders"
 		if d.errors == errorList {
-			reference = "${orders.data.id}"
+			path += ".data"
 		}
-		fields = append(fields, fmt.Sprintf(`"order": %q`, reference))
+		if d.response == idInEnvelope {
+			path += ".result.record"
+		}
+		fields = append(fields, fmt.Sprintf(`"order": "${%s.id}"`, path))
 	}
 	return "{" + strings.Join(fields, ", ") + "}"
 }

@@ -8,11 +8,12 @@ import (
 	"time"
 )
 
-// tables holds the data of a service. Serial compares what MarshalJSON returns.
+// tables holds the data of a service. Serial compares what MarshalJSON returns, in the layout of the design.
 type tables struct {
 	design    *design
 	idOffset  int64
 	sequences map[string]int64
+	shortIDs  map[id]bool // that are in use
 
 	accounts   []*account // requests change only the first
 	products   []*product // requests change only the first
@@ -48,6 +49,7 @@ type record struct {
 	Key       string     `json:"key,omitempty"`
 	Note      string     `json:"note,omitempty"`
 	Items     int        `json:"items,omitempty"`
+	Lines     []*line    `json:"lines,omitempty"`
 	Refunded  bool       `json:"refunded"`
 	Status    string     `json:"status,omitempty"`
 	CreatedAt *timestamp `json:"created_at"`
@@ -85,6 +87,7 @@ type heartbeat struct {
 // newTables returns the tables with their sample rows.
 func newTables(d *design) *tables {
 	t := &tables{design: d, idOffset: d.idOffset, sequences: map[string]int64{}, records: map[string][]*record{}}
+	t.shortIDs = make(map[id]bool)
 	if d.idOffset == randomOffset {
 		t.idOffset = rand.Int64N(5_000_000)
 	}
@@ -122,6 +125,12 @@ func (t *tables) newID(table string) id {
 		return cryptorand.Text()
 	case uuids:
 		return newUUID()
+	}
+	for short := t.design.ids.drawShort(); short != nil; short = t.design.ids.drawShort() {
+		if !t.shortIDs[short] {
+			t.shortIDs[short] = true
+			return short
+		}
 	}
 	if t.sequences[table] == 0 {
 		for i, letter := range table {

@@ -98,6 +98,9 @@ func (w *write) check(t *tables, in input) result {
 
 func (w *write) insert(t *tables, in input) *record {
 	r := &record{ID: t.newID(w.table), Account: t.account().ID, Key: in.key, Note: in.Note, CreatedAt: t.now()}
+	if t.design.hasLines {
+		r.Lines = t.newLines()
+	}
 	if t.design.hasJob() && w == t.design.subject {
 		r.Status = "open"
 		r.DueAt = t.now().add(t.design.job.dueAfter)
