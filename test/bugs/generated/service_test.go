@@ -26,7 +26,7 @@ func (d *design) world(planted flaw) func(*sim.World) {
 		s := &service{design: d, planted: planted, db: &database{tables: newTables(d)}}
 		serial := workload.Serial[*workload.HTTP]{Requests: d.requests(), State: s.db.state}
 		if d.layout.isInRedis() {
-			services.Redis(w, "redis").MarkExternal()
+			services.Redis(w, "redis", services.Setting("hz", "1")).MarkExternal() // its idle rounds would cost the most
 			s.db.mirror = new(mirror)
 			s.db.mirror.update(s.db.tables)
 			serial.State = nil
