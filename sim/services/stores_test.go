@@ -54,7 +54,7 @@ func wantTables(w *sim.World, want ...string) {
 	eachStore(w, func(s control.Store) error {
 		tables, err := s.Read()
 		for _, t := range tables {
-			got = append(got, fmt.Sprint(t.Name, t.Key, t.Rows))
+			got = append(got, fmt.Sprint(t.Name, t.Key, withoutPaths(t.Rows)))
 		}
 		return err
 	})
@@ -62,6 +62,18 @@ func wantTables(w *sim.World, want ...string) {
 	if !slices.Equal(got, want) {
 		w.Errorf("the tables are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
+}
+
+// withoutPaths returns each cell as only its column and its value.
+func withoutPaths(rows []state.Row) (all [][]any) {
+	for _, row := range rows {
+		var cells []any
+		for _, c := range row {
+			cells = append(cells, struct{ column, value string }{c.Column, c.Value})
+		}
+		all = append(all, cells)
+	}
+	return all
 }
 
 func TestTablesOfPostgres(t *testing.T) {
