@@ -10,8 +10,10 @@
 //   - scenarios.go lists the scenarios that are worth a sweep.
 //   - orders.go lists the serial orders of a history, and judge.go compares one reading with them.
 //   - exemptions.go has each reason for which a reading may pass although no usual order explains it.
-//     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks.
+//     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks or caches.
 //   - verdict.go combines the readings of a history. burst.go judges a burst, and deadlock.go an error in a race.
+//   - blindspots.go reports what a test would not notice. varying.go finds out why references differ, and damage.go
+//     tries the judge on damaged ones.
 //   - classify.go names the kind of a difference, finding.go puts it into words, and anomalies.go into data.
 //
 // A verdict uses only the references that it asks for, so it does not depend on which worlds have run before.
@@ -22,7 +24,7 @@
 // its own id, would look constant in all branches, and then differ after a restart. And each storm
 // would need references of its own. Most worlds need only the first variation, whose references
 // branch from a snapshot of their own. The other two run from the start, and no alarm is raised
-// without them.
+// without them. The first variation also has twins, which differ from it in one cause only; see [Twin].
 //
 // Sieve and Acto test the controllers of Kubernetes in a similar way.
 package serial
