@@ -176,7 +176,7 @@ func (j *judge) missingChecks(h History) []blindSpot {
 			what:       j.subject() + " changes nothing that is compared, so its loss would go unnoticed",
 			remedy:     "List a GET request that shows its effect, or return that from State. If it only reads, make it ReadOnly.",
 		}}
-	case t.works() && !h.Scenario.finalWorks && j.hasBackgroundWork(t):
+	case t.works() && !h.Scenario.canCheckRecovery() && j.hasBackgroundWork(t):
 		return []blindSpot{{
 			difference: plan.Difference{How: plan.Message, Where: noRecoveryCheck},
 			what: "no listed request changes anything after " + j.subject() +

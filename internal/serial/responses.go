@@ -21,19 +21,23 @@ type success struct {
 	flags state.Row
 	// redirects has the page that each has led to, or "" if it was no redirect.
 	redirects []string
+	// parse returns the fields of a body. An id in the place of a field's name is a value.
+	parse func(body string) state.Row
 }
 
 func (s *Spec) learnSuccesses(p *profile) {
 	for _, action := range s.writes() {
 		var bodies []state.Row
 		var redirects []string
+		model, table := s.learn(p.scripts, AfterHours), s.responseTable(action)
+		parse := func(body string) state.Row { return model.RowWithKeys(table, state.Row{}.With("", body)) }
 		for _, t := range p.trials[action] {
 			if t != p.best(action) && !t.works() || t.response.Outcome != Accepted {
 				continue
 			}
 			for _, script := range s.firstRequests(t) {
 				if r := s.reference(script).Responses[0]; r.Outcome == Accepted {
-					bodies = append(bodies, state.Row{}.With("", r.Body))
+					bodies = append(bodies, parse(r.Body))
 					redirects = append(redirects, r.Redirect.To)
 				}
 			}
@@ -41,6 +45,7 @@ func (s *Spec) learnSuccesses(p *profile) {
 		if bodies != nil {
 			p.successes[action] = newSuccess(bodies, p.effects(action))
 			p.successes[action].redirects = distinct(redirects)
+			p.successes[action].parse = parse
 		}
 	}
 }
@@ -100,7 +105,7 @@ func fieldName(column string) string {
 // isUnlike reports whether a body says something that no success says. It is not enough that it lacks something: a
 // handler that drops an error often responds with nothing, or with zero values.
 func (like *success) isUnlike(text string) bool {
-	body := state.Row{}.With("", text)
+	body := like.parse(text)
 	columns := state.Columns(body)
 	lacksField := slices.ContainsFunc(like.always, func(column string) bool { return !slices.Contains(columns, column) })
 	hasOtherField := slices.ContainsFunc(body, func(c state.Cell) bool {

@@ -27,6 +27,9 @@ type Scenario struct {
 	Job string
 	// WorkSites write only for the sake of some request, and not while the system is idle.
 	WorkSites []Site
+	// Polls are the sites at which the goroutines that do such work look for it. They are set only if no final request can
+	// show that those goroutines have recovered.
+	Polls []Site
 	// MayExit has the nodes whose processes end when time is skipped.
 	MayExit []string
 	// LeftOut is a sentence on why the requests of an existing test can't overlap, or "". Otherwise, Step is the one at
@@ -37,6 +40,8 @@ type Scenario struct {
 	finalWorks bool
 	successes  map[int]*success
 }
+
+func (sc *Scenario) canCheckRecovery() bool { return sc.finalWorks || sc.Polls != nil }
 
 // IsBurst reports whether the scenario sends one request from many clients. Its data is not compared.
 func (sc *Scenario) IsBurst() bool {
@@ -77,7 +82,7 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			return sc
 		}
 		s.chooseFinals(p, sc)
-		sc.WorkSites = s.workSites(p, sc)
+		s.findWorkers(p, sc)
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)
 		} else if sc.Works {
@@ -115,12 +120,13 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 	return sc
 }
 
-// workSites returns Scenario.WorkSites. A job may have work in each round, so a scenario with one has none.
-func (s *Spec) workSites(p *profile, sc *Scenario) (work []Site) {
+// findWorkers sets the WorkSites and the Polls of a scenario. A job may have work in each round, so a scenario with one
+// gets none.
+func (s *Spec) findWorkers(p *profile, sc *Scenario) {
 	if sc.Job != "" {
-		return nil
+		return
 	}
-	var routine []Site
+	var work, routine []Site
 	for _, t := range p.allTrials() {
 		without, with := t.scripts()
 		for _, script := range without.variations(2) {
@@ -131,7 +137,17 @@ func (s *Spec) workSites(p *profile, sc *Scenario) (work []Site) {
 		}
 		work = append(work, s.reference(with).WorkSites...)
 	}
-	return slices.DeleteFunc(work, func(site Site) bool { return site.IsAmong(routine) })
+	sc.WorkSites = slices.DeleteFunc(work, func(site Site) bool { return site.IsAmong(routine) })
+	if sc.finalWorks {
+		return
+	}
+	without, with := p.best(sc.Finals[0].Action).scripts()
+	for _, poll := range s.reference(with).LateSites {
+		isOwnWork := func(site Site) bool { return site.Task == poll.Task && site.IsAmong(s.reference(with).WorkSites) }
+		if poll.IsAmong(s.reference(without).LateSites) && slices.ContainsFunc(sc.WorkSites, isOwnWork) {
+			sc.Polls = append(sc.Polls, poll)
+		}
+	}
 }
 
 // chooseFinals picks the final requests by the first listed write of a scenario. So both orders of two requests end

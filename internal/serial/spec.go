@@ -95,8 +95,7 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 		} else {
 			row = row.With(outcomeColumn, "refused")
 		}
-		table := state.Table{Name: results.ResponseTable + s.Actions[c.Action].Route, Origin: state.Response}
-		table.Key = []string{callerColumn}
+		table := s.responseTable(c.Action)
 		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Origin == state.Response && d.Name == table.Name })
 		if i < 0 {
 			i = len(all)
@@ -105,6 +104,11 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 		all[i].Insert(row, c.Done)
 	}
 	return all
+}
+
+func (s *Spec) responseTable(action int) state.Table {
+	name := results.ResponseTable + s.Actions[action].Route
+	return state.Table{Name: name, Origin: state.Response, Key: []string{callerColumn}}
 }
 
 const callerColumn, outcomeColumn = "(request)", "(outcome)"

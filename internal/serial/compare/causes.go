@@ -41,7 +41,7 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 		}
 	}
 	coversAll = len(unexplained) == 0
-	amounts := amountsIn(groups)
+	amounts, fixed := amountsIn(groups), fixedLength(varying)
 	for word := range varying {
 		delete(p.constant, word)
 		switch {
@@ -49,6 +49,8 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 		case l.counted[word], l.keyValues[word] && len(word) >= minIDLen, isUnique(word) && !amounts[word]:
 			length := max(len(word)*3/4, minIDLen) // another run may draw a shorter one
 			p.idLength = min(cmp.Or(p.idLength, length), length)
+		case fixed > 0:
+			p.idLength = min(cmp.Or(p.idLength, fixed), fixed)
 		default:
 			coversAll = false
 		}
@@ -129,6 +131,22 @@ func (l *learner) latestUnixTime(s sample) (latest time.Time) {
 		}
 	}
 	return latest
+}
+
+// fixedLength returns the length that some words all have, if that shows a generator of short ids. Otherwise it returns 0.
+func fixedLength(words map[string]bool) (length int) {
+	const fewest, shortest = 3, 4
+	onlyNumbers := true // an amount may have fewer digits next time
+	for word := range words {
+		if length = cmp.Or(length, len(word)); len(word) != length {
+			return 0
+		}
+		onlyNumbers = onlyNumbers && isNumber(word)
+	}
+	if onlyNumbers || len(words) < fewest || length < shortest {
+		return 0
+	}
+	return length
 }
 
 // minIDLen is the length below which two runs would often draw the same value.

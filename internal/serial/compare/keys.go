@@ -13,7 +13,10 @@ import (
 
 // A stem is what comes before a part of a name. It is the beginning of a table's name within a server, or an object
 // within a table.
-type stem struct{ scope, text string }
+type stem struct {
+	scope, text string
+	isOfName    bool
+}
 
 // keyedNames has the stems after which names are data, each with the parts that are the same in all runs.
 type keyedNames map[stem]map[string]bool
@@ -79,6 +82,11 @@ func (m *Model) findKeys(groups []Group) keyedNames {
 		}
 	}
 	found := make(keyedNames)
+	for s, parts := range constant {
+		if s.isOfName && s.text != "" && parts["*"] { // a store has taken other parts there for ids
+			found[s] = parts
+		}
+	}
 	for s, parts := range replaced {
 		if hasMore(parts, constant[s]) { // otherwise some work was only not done yet
 			constant.add(s, state.KeyField)
@@ -128,12 +136,24 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 	return all
 }
 
+// RowWithKeys is like [Model.WithKeys] for one row of a table.
+func (m *Model) RowWithKeys(table state.Table, row state.Row) state.Row {
+	if len(m.keys) > 0 {
+		row, _ = row.WithKeys(func(object, field string) bool { return m.keys.isKey(stem{scope: table.ID(), text: object}, field) })
+	}
+	return row
+}
+
 func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
 	keyed := &state.Delta{Table: d.Table, Began: d.Began}
 	keyed.Name, keyed.Rows = nameWithKeys(d, isKey), nil
 	convert := func(row state.Row) (state.Row, []int) {
-		row, from := row.WithKeys(func(object, field string) bool { return isKey(stem{keyed.ID(), object}, field) })
-		if _, hasPath := row.Value(pathColumn); row == nil || hasPath || keyed.Name == d.Name {
+		row, from := row.WithKeys(func(object, field string) bool { return isKey(stem{scope: keyed.ID(), text: object}, field) })
+		_, hasPath := row.Value(pathColumn)
+		switch {
+		case row == nil, keyed.Name == d.Name:
+			return row, from
+		case hasPath, d.MayBeCache: // such a store has the whole key in a column
 			return row, from
 		}
 		return append(row, state.Cell{Column: pathColumn, Value: d.Name[pathStart(d.Name):]}), append(from, 0)
@@ -173,7 +193,7 @@ func nameWithKeys(d *state.Delta, isKey func(stem, string) bool) (name string) {
 	}
 	for i, part := range parts {
 		text := strings.TrimRight(part, separators)
-		if isKey(stem{d.Server + "/" + d.Database, name}, strings.TrimRight(actual[i], separators)) {
+		if isKey(stem{d.Server + "/" + d.Database, name, true}, strings.TrimRight(actual[i], separators)) {
 			part = "*" + part[len(text):]
 		}
 		name += part

@@ -42,13 +42,13 @@ func (c *check) judge() {
 	}
 	time.Sleep(c.settle)
 	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
-		busy := c.workSitesDuring(c.history.Scenario.WorkSites, func() {
+		workers := c.watch(suspects{busy: c.history.Scenario.WorkSites, silent: c.history.Scenario.Polls}, func() {
 			c.passAll(withRounds(fewSkips, c.history.Scenario.Steps, 2), brief) // a duplicate may follow
 		})
 		if c.looksRight(serial.AfterHours) {
 			c.history.Readings = []serial.Reading{c.latest}
 			c.report(c.verdict())
-			c.checkWorkEnds(busy)
+			c.checkWorkers(workers)
 			return
 		}
 	} else { // its references have these rounds too, and more rows may become due in them

@@ -148,7 +148,7 @@ func hostReplacer(aliases map[string]string) func(Row) Row {
 
 // mayBeID reports whether a value is one word that is long enough to be generated. Times and decimals are not.
 func mayBeID(value string) bool {
-	const minLength, maxLength = 5, 128
+	const minLength, maxLength = 4, 128
 	return len(value) >= minLength && len(value) <= maxLength && !strings.ContainsFunc(value, isSeparator)
 }
 

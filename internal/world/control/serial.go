@@ -29,6 +29,12 @@ type Tracker interface {
 	Track()
 }
 
+// An Omitter is a store that leaves some of its data out, such as keys that expire soon.
+type Omitter interface {
+	// Omitted returns the names of what its readings have left out so far.
+	Omitted() []string
+}
+
 // A DeadlockBreaker is a store that ends a deadlock by failing one of its transactions.
 type DeadlockBreaker interface {
 	// HasBrokenDeadlock reports whether it has done so since it started.

@@ -114,6 +114,11 @@ func (c serialControl) Unread() (all []string) {
 	var writers map[string]bool
 	w.stores.locked(func() { writers = maps.Clone(w.stores.writers) })
 	for _, n := range w.nodes.Servers() {
+		if store, ok := w.stores.opened[n.Name].(control.Omitter); ok {
+			for _, name := range store.Omitted() {
+				all = append(all, name+" in "+n.Name)
+			}
+		}
 		switch described := container.Of(n); {
 		case w.stores.storageOf(n).Open != nil, described != nil && (described.Sink || described.Finished()):
 		case n.Server || n.IsExternal():

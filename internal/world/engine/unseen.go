@@ -18,8 +18,8 @@ import (
 // the stores guards it.
 type seenCalls struct {
 	callsSinceFault int
-	// sites has the text of each site by its key. It is nil unless the world watches them.
-	sites map[string]string
+	// sites is nil unless the world watches them. It has them by their keys.
+	sites map[string]serial.Site
 	// unseen is nil unless the world watches the writes to stores that can't be read.
 	unseen map[serial.UnseenWrite]bool
 	// passesOn has the servers that hand their data to others, as a proxy does, or a broker that has a consumer.
@@ -58,7 +58,7 @@ func (s *stores) noteCall(c *site.Call) {
 
 func (s *stores) noteSite(c *site.Call) {
 	if _, path := site.Here(c.Kind); path.Key != "" { // otherwise a library calls for reasons of its own
-		s.locked(func() { s.sites[path.Key] = path.Text })
+		s.locked(func() { s.sites[path.Key] = serial.Site{Key: path.Key, Text: path.Text, Task: path.Task} })
 	}
 }
 
@@ -107,11 +107,11 @@ func (c serialControl) CallsSinceFault() (calls int) {
 
 func (c serialControl) WatchSites() func() []serial.Site {
 	s := &c.w.stores
-	s.locked(func() { s.sites = make(map[string]string) })
+	s.locked(func() { s.sites = make(map[string]serial.Site) })
 	return func() (all []serial.Site) {
 		s.locked(func() {
 			for _, key := range slices.Sorted(maps.Keys(s.sites)) {
-				all = append(all, serial.Site{Key: key, Text: s.sites[key]})
+				all = append(all, s.sites[key])
 			}
 			s.sites = nil
 		})

@@ -97,6 +97,20 @@ func TestWorkerThatIsStuckOnARecord(t *testing.T) {
 	worker(false).test(t, `^no recovery: .* a worker is stuck: it still repeats its call at `)
 }
 
+// The request works only once, so no final one can show that the worker has stopped.
+func TestWorkerThatNoFinalRequestReaches(t *testing.T) {
+	s := shop{requests: []string{"POST /orders/first"}, storm: sim.Storm{Kinds: []string{"reset-conns"}}}
+	s.work = leasing(time.Second, ship)
+	s.test(t, "")
+	s.work = leasing(time.Second, func(db *database, o *order) {
+		ship(db, o)
+		if db.do(func(*data) {}) != nil {
+			time.Sleep(forEver)
+		}
+	})
+	s.test(t, `^no recovery: .* a worker has stopped`)
+}
+
 func shipOnce(db *database, o *order, acceptsRepeat bool) (ok bool) {
 	err := db.do(func(d *data) {
 		ok = o.Status == "placed" || acceptsRepeat
