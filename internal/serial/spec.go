@@ -197,7 +197,7 @@ func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 		if r := s.reference(script); r.Again != nil {
 			// Both readings have the requests' own updates, so they don't show which columns are heartbeats.
 			first, again := []state.Changes{r.Changes[AfterMinutes]}, []state.Changes{r.Again}
-			groups = append(groups, compare.Group{Runs: first, Twins: again, Idle: true, HasWork: true})
+			groups = append(groups, compare.Group{Runs: first, Twins: again, IsReread: true, Idle: true, HasWork: true})
 		}
 	}
 	return groups

@@ -71,6 +71,20 @@ func TestOnlyTwinsMakeIDs(t *testing.T) {
 	}
 }
 
+func TestSecondReadingMakesNoKeyConstant(t *testing.T) {
+	with := func(run int, key string) []state.Changes {
+		return []state.Changes{inRun(run, `{"cards": {"`+key+`": 1}}`)}
+	}
+	original, variation := with(0, "aBcde"), with(2, "fGhij")
+	m := Learn(Options{Start: start}, []Group{
+		{Runs: append(original, variation...), Twins: with(1, "kLmno")},
+		{Runs: variation, Twins: variation, IsReread: true, Idle: true},
+	})
+	if got := summary(m.Diff(variation[0], original[0])); got != "" {
+		t.Errorf("the variation has the difference %q", got)
+	}
+}
+
 func TestElementsAreChildRows(t *testing.T) {
 	const orders = `{"products": [{"id": $A, "name": "mug"}, {"id": $B, "name": "pot"}], "t": [{"id": 1, "in": %s}]}`
 	for _, row := range []struct{ name, before, wanted, got, want string }{

@@ -62,7 +62,7 @@ func (m *Model) allWithKeys(runs []state.Changes) (all []state.Changes) {
 func (m *Model) findKeys(groups []Group) keyedNames {
 	constant, replaced := make(keyedNames), make(keyedNames)
 	for _, g := range groups {
-		if g.Twins == nil {
+		if g.Twins == nil || g.IsReread {
 			continue
 		}
 		own := m.partsOf(g.Runs[0])

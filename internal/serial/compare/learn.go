@@ -20,6 +20,8 @@ type Group struct {
 	// IsPrepared says that requests have come before the start. Their late work may have come before it in one run,
 	// and after it in another; see findBackground.
 	IsPrepared bool
+	// IsReread says that the only twin is a second reading of the only run, and so has the same ids.
+	IsReread bool
 	// IsFinal says that all work has had its time.
 	IsFinal bool
 	// HasWork says that the runs have changes all the same that must be checked, such as the writes of a scheduled job.
