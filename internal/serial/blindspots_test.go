@@ -3,6 +3,8 @@ package serial
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -147,6 +149,16 @@ var blindRows = []verdictRow{{
 	program: storing(func(s Script) string { return fmt.Sprint(s.Variation + s.Twin.Salt/3 + s.Twin.Schedule) }),
 	steps:   alone("buy"), responses: got(success200), end: invoiced("9"), more: withoutFaults,
 }, {
+	name:    "a sum of random amounts is unchecked",
+	program: winning(func(balance, prize int) int { return balance + prize }),
+	steps:   alone("buy"), responses: got(success200), more: withoutFaults,
+	end: withRows(boughtOnce, "wallets: id=ann balance=9"), want: unchecked("wallets.balance"),
+}, {
+	name:    "a random number that replaces another needs no entry",
+	program: winning(func(_, prize int) int { return prize }),
+	steps:   alone("buy"), responses: got(success200), more: withoutFaults,
+	end: withRows(boughtOnce, "wallets: id=ann balance=9"),
+}, {
 	name:    "a value that follows the clock needs no entry",
 	program: storing(func(s Script) string { return []string{"friday", "saturday", "sunday"}[(s.Variation+s.Twin.Shift)%3] }),
 	steps:   alone("buy"), responses: got(success200), end: invoiced("monday"), more: withoutFaults,
@@ -278,6 +290,17 @@ var blindRows = []verdictRow{{
 	more: func(h *History, _ data) { h.Work = []Work{{epoch, 2}, {epoch.Add(time.Hour), 900}} },
 	want: []found{{results.NoSerialOrder, plan.SawAccepted, "jobs.attempts"}}, ignore: []string{"jobs.attempts"},
 }}
+
+// winning returns a program whose purchase combines a balance with a random prize.
+func winning(combine func(balance, prize int) int) program {
+	const wallet = "wallets: id=ann balance="
+	p := programOf(buy.also(func(s *shop, _ string) {
+		balance, _ := strconv.Atoi(strings.TrimPrefix(s.data[s.find(wallet)], wallet))
+		s.replace(wallet, fmt.Sprint(wallet, combine(balance, 1+s.script.Variation+s.script.Twin.Salt)))
+	}))
+	p.boot = func(s *shop) { s.add(wallet + "0") }
+	return p
+}
 
 func (r route) needing(actions ...int) route { r.Needs = actions; return r }
 

@@ -50,8 +50,8 @@ func (j *judge) compareAttempts(got, want state.Changes) (all []compare.Differen
 // recordsAttempts reports whether a row of a job queue differs only in what further attempts leave behind.
 func (j *judge) recordsAttempts(d compare.Difference) bool {
 	switch {
-	case d.Later > 0:
-		return true
+	case d.Later > 0: // the pause before an attempt grows with the time that has passed
+		return d.Later <= 2*j.elapsed()
 	case d.Columns == nil, !onlyAdds(d):
 		return false
 	}
@@ -59,6 +59,14 @@ func (j *judge) recordsAttempts(d compare.Difference) bool {
 		by := change(d, column)
 		return by != nil && by.Cmp(big.NewRat(int64(j.maxAttempts(d.Got.Seen(column))), 1)) > 0
 	})
+}
+
+// elapsed returns how long the world had lasted at its latest reading.
+func (j *judge) elapsed() time.Duration {
+	if len(j.history.Work) == 0 {
+		return 0
+	}
+	return j.history.Work[len(j.history.Work)-1].Until.Sub(j.history.Began)
 }
 
 // maxAttempts returns how many further attempts the faults of the world can have caused until some time. A fault may

@@ -2,6 +2,7 @@ package serial
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 
@@ -108,6 +109,38 @@ func (e experiment) isDuration(value string) bool {
 	return len(slow) == 1 && slow[0] != value
 }
 
+// accumulates reports whether the only request of a script adds to the place, and does not just replace its value. Two
+// such requests then move it further than one, whatever they draw.
+func (e experiment) accumulates() bool {
+	const runs = 6 // so few values that are merely replaced pass for sums
+	once := e.same[0]
+	inputs := inputsOf(once.Steps)
+	if len(once.Steps) != 1 || len(inputs) != 1 || e.place.Table.Origin != state.Stored || e.IsPair() {
+		return false
+	}
+	twice := once
+	twice.Steps = []Step{{Input: inputs[0]}, {Input: Input{inputs[0].Action, Second}}}
+	distance := func(script Script) *big.Rat {
+		text, isIncrease := compare.Increase(e.valuesIn(script))
+		if !isIncrease {
+			return nil
+		}
+		by, _ := new(big.Rat).SetString(text) // it is a decimal number
+		return by.Abs(by)
+	}
+	for n := range runs {
+		t := Twin{Salt: n}
+		one := distance(once.twin(t))
+		if one == nil {
+			return false
+		}
+		if two := distance(twice.twin(t)); two == nil || two.Cmp(one) <= 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // varyingPlaces returns a finding for each of some places that a race changes, or whose cause is unknown.
 func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecked []blindSpot) {
 	for _, p := range places {
@@ -115,9 +148,15 @@ func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecke
 		if i < 0 {
 			continue
 		}
-		switch cause, values := (experiment{j, p, j.varied[i]}).cause(); {
+		e := experiment{j, p, j.varied[i]}
+		switch cause, values := e.cause(); {
 		case cause == schedule:
 			races = append(races, j.raceIn(p, values))
+		case cause != unknownCause && e.accumulates():
+			unchecked = append(unchecked, blindSpot{
+				difference: differenceIn(p), entry: nameOf(p),
+				what: nameOf(p) + " is a sum of amounts that vary without faults, so a lost or repeated one would go unnoticed",
+			})
 		case cause != unknownCause:
 		case p.Column == "": // each number of rows has its own reference, so nothing is masked
 		case p.Table.Origin == state.Response, p.Table.Origin == state.Read && j.history.Scenario.Stored: // it is no write

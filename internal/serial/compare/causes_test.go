@@ -31,6 +31,8 @@ func TestOnlyTwinsMakeIDs(t *testing.T) {
 			[4]string{"abcdefghijklmn", "bcdefghijklmno", "cdefghijklmnop", "error"}, "", "t.v"},
 		{"short ids of one length", `{"t": [{"v": %q}]}`, [4]string{"abcd", "1234", "cdef", "no"}, "", "t.v"},
 		{"random names", `{"t": [{"v": %q}]}`, [4]string{"anna", "robert", "maria", "bo"}, "t.v", ""},
+		{"no name at all", `{"t": [{"v": %q}]}`, [4]string{"anna", "robert", "maria", ""}, "t.v", "t.v"},
+		{"the zero value of an id", `{"t": [{"v": %q}]}`, [4]string{"1a2b-3c", "4d5e-6f", "7a8b-9c", "0000-00"}, "", "t.v"},
 		{"random amounts", `{"t": [{"v": %s}]}`, [4]string{"1234", "5678", "9012", "34"}, "t.v", ""},
 		{"a long number that no twin changes", `{"t": [{"v": %s}]}`,
 			[4]string{"7000000000000", "7000000000000", "6000000000000", "1"}, "t.v", ""},

@@ -25,7 +25,7 @@ func tablesIn(run int, text string) state.State {
 	text = offsets.ReplaceAllStringFunc(text, func(placeholder string) string {
 		parts := offsets.FindStringSubmatch(placeholder)
 		offset, _ := time.ParseDuration(parts[2])
-		return at.Add(offset).Format(map[string]string{"time": time.RFC3339, "day": time.DateOnly}[parts[1]])
+		return at.Add(offset).Format(map[string]string{"time": time.RFC3339, "day": time.DateOnly, "clock": time.TimeOnly}[parts[1]])
 	})
 	s := state.Tables("rest", strings.NewReplacer(
 		"$A", fmt.Sprint(101001+300*run), "$B", fmt.Sprint(101002+300*run), "$small", fmt.Sprint(run),
@@ -42,7 +42,7 @@ func tablesIn(run int, text string) state.State {
 }
 
 // offsets matches placeholders such as $time(1h) and $day(48h).
-var offsets = regexp.MustCompile(`\$(time|day)\((.*?)\)`)
+var offsets = regexp.MustCompile(`\$(time|day|clock)\((.*?)\)`)
 
 // changed returns the changes of a run that has turned one text into another, and has read that after a delay.
 func changed(run int, before, after string, delay time.Duration) state.Changes {
@@ -112,14 +112,35 @@ func TestTimesDifferOnlyByDelays(t *testing.T) {
 }
 
 func TestTimeWithARandomStart(t *testing.T) {
-	run := func(number, startDays, addedDays int) state.Changes {
-		until := func(days int) string { return fmt.Sprintf(`{"until": "$day(%dh)"}`, 24*days) }
-		return changed(number, until(startDays), until(startDays+addedDays), time.Second)
+	run := func(number int, from, to string) state.Changes {
+		return changed(number, `{"until": "`+from+`"}`, `{"until": "`+to+`"}`, time.Second)
 	}
-	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{run(0, 100, 31), run(1, 250, 31)}}})
-	for added, want := range map[int]string{31: "", 30: "", 62: "rest.until", 0: "rest.until"} {
-		if got := summary(m.Diff(run(2, 170, added), run(0, 100, 31))); got != want {
-			t.Errorf("%d more days give the difference %q; want %q", added, got, want)
+	month := run(0, "2000-03-10", "2000-04-10")
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{month, run(1, "2000-07-20", "2000-08-20")}}})
+	for _, c := range []struct{ from, to, want string }{
+		{"2000-06-15", "2000-07-15", ""},
+		{"2000-06-15", "2000-07-16", ""}, // as many days
+		{"2001-01-31", "2001-02-28", ""},
+		{"2000-06-15", "2000-07-14", "rest.until"},
+		{"2000-06-15", "2000-08-15", "rest.until"},
+		{"2000-06-15", "2000-06-15", "rest.until"},
+	} {
+		if got := summary(m.Diff(run(2, c.from, c.to), month)); got != c.want {
+			t.Errorf("a move from %s to %s gives the difference %q; want %q", c.from, c.to, got, c.want)
+		}
+	}
+}
+
+func TestTimesThatAreNoneOfTheFuture(t *testing.T) {
+	for _, c := range []struct{ wanted, got, want string }{
+		{"$time(-720h)", "$time(-720h1m)", ""},
+		{"$time(-720h)", "$time(-8760h)", "rest.at"},
+		{"$clock(2h)", "$clock(2h)", ""},
+		{"$clock(23h)", "$clock(23h)", ""},
+		{"$clock(2h)", "00:00:00", "rest.at"},
+	} {
+		if got := differences("{}", `{"at": "`+c.wanted+`"}`, `{"at": "`+c.got+`"}`, time.Second); got != c.want {
+			t.Errorf("%s for %s gives the difference %q; want %q", c.got, c.wanted, got, c.want)
 		}
 	}
 }
@@ -285,6 +306,7 @@ func TestTableThatGetsRowsByItself(t *testing.T) {
 		want string
 	}{
 		{[]string{mail, rival, tick, tick, tick, `{"kind": "tick", "error": "reset"}`}, ""},
+		{[]string{mail, rival, tick, `{"kind": "refund"}`}, "extra jobs"},
 		{[]string{tick, rival}, "missing jobs"},
 		{[]string{tick, mail}, "missing jobs"},
 		{[]string{mail, mail, rival}, "extra jobs"},

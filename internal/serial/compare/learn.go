@@ -60,6 +60,15 @@ type sample struct {
 	isIdle bool // see Group.Idle
 }
 
+func (s sample) hasEmptyValue() bool {
+	for v := range s.values {
+		if v.text == "" {
+			return true
+		}
+	}
+	return false
+}
+
 // A part has corresponding rows of one table, for each run of a group: the written rows, the replaced rows or the
 // earlier rows.
 type part struct {
@@ -90,6 +99,7 @@ func Learn(o Options, groups []Group) *Model {
 	m := &Model{
 		Options: o, rules: make(map[column]*rule), cells: make(map[cell]*rule), tables: make(map[string]state.Table),
 		background: make(map[string]bool), uneven: make(map[string]bool), steady: make(map[shape]bool),
+		routine: make(map[string][]*Row),
 	}
 	l := &learner{Model: m, generated: make(map[column]bool), keyValues: make(map[string]bool)}
 	groups = m.learnKeys(groups)
@@ -218,7 +228,7 @@ func (l *learner) learnCells() {
 	for c := range samples {
 		found := cell{c.column, c.kind, false}
 		if r := l.cells[c]; c.written && r.level >= opaque && (l.cells[found] == nil || l.cells[found].level < r.level) {
-			l.cells[found] = r
+			l.cells[found] = &rule{level: r.level}
 		}
 	}
 }
@@ -261,6 +271,7 @@ func (l *learner) ruleForCell(c cell, groups [][]sample) *rule {
 	r.pattern, _ = l.patternOf(groups)
 	if r.level == opaque {
 		r.head, r.tail = l.commonEnds(r.pattern, groups)
+		r.isNeverEmpty = !slices.ContainsFunc(slices.Concat(groups...), sample.hasEmptyValue)
 	}
 	return r
 }

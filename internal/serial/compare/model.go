@@ -26,6 +26,7 @@ type Model struct {
 	uneven     map[string]bool        // the tables in which the same requests leave different numbers of rows
 	steady     map[shape]bool         // says of each row that was seen in a background table whether it is compared
 	tables     map[string]state.Table // by their IDs, without rows
+	routine    map[string][]*Row      // the rows that idle runs have in background tables
 	keys       keyedNames
 
 	// masked has the rows of the latest deltas, since a verdict compares each with many others. It is nil until the

@@ -25,6 +25,8 @@ type rule struct {
 	pattern
 	// head and tail are how many chunks at the beginning and at the end of an opaque value are compared all the same.
 	head, tail int
+	// isNeverEmpty says that the empty text is no such value, as NULL is none.
+	isNeverEmpty bool
 	// hasVaried says that requests have left different values in a cell, and that an idle system leaves it alone.
 	hasVaried bool
 
@@ -60,6 +62,9 @@ func (r *rule) mask(v value, start time.Time) (masked string, ids []string) {
 	case leftOut:
 		return Blank, nil
 	}
+	if r.isNeverEmpty && v.text == "" {
+		return "", nil
+	}
 	if r.level == opaque && r.head+r.tail == 0 {
 		return Blank, nil
 	}
@@ -79,7 +84,7 @@ func (p pattern) apply(text string, start time.Time) (masked string, ids []strin
 	done := 0
 	for at, word := range words(text) {
 		switch {
-		case p.constant[word], isZeroTime(word):
+		case p.constant[word], isZeroTime(word), isZeroID(word):
 			continue
 		case p.isTime(word, start):
 		case p.idLength > 0 && len(word) >= p.idLength:

@@ -14,7 +14,7 @@ type shape struct{ table, text string }
 
 // learnSteady notes which rows of background tables are there equally often in all runs of a group.
 func (m *Model) learnSteady(g Group) {
-	counts := make(map[shape][]int)
+	counts, examples := make(map[shape][]int), make(map[shape]*Row)
 	for i, changes := range g.all() {
 		for _, d := range changes {
 			if !m.background[d.ID()] {
@@ -27,12 +27,16 @@ func (m *Model) learnSteady(g Group) {
 					counts[own] = make([]int, len(g.all()))
 				}
 				counts[own][i]++
+				examples[own] = row
 			}
 		}
 	}
 	for own, n := range counts {
 		steady, known := m.steady[own]
 		m.steady[own] = (steady || !known) && slices.Min(n) == slices.Max(n)
+		if g.Idle && !g.IsReread {
+			m.routine[own.table] = append(m.routine[own.table], examples[own])
+		}
 	}
 }
 
@@ -42,7 +46,28 @@ func (m *Model) isRoutine(row *Row) bool {
 	if steady, known := m.steady[shape{row.Table.ID(), row.text}]; known {
 		return !steady
 	}
-	return !mentions(row.Raw, func(word string) bool { return slices.Contains(m.Names, word) })
+	if mentions(row.Raw, func(word string) bool { return slices.Contains(m.Names, word) }) {
+		return false
+	}
+	examples := m.routine[row.Table.ID()]
+	// If there are none, the GET requests write its rows.
+	return examples == nil || slices.ContainsFunc(examples, row.resembles)
+}
+
+// resembles reports whether a row has at least half of the values of another that are not masked. A round that has failed
+// resembles the usual ones, but a refund is unlike a periodic fee.
+func (r *Row) resembles(other *Row) bool {
+	own, balance := r.Masked.Set(), 0
+	for _, c := range other.Masked {
+		switch {
+		case c.Value == Blank:
+		case own[c.Bare()]:
+			balance++
+		default:
+			balance--
+		}
+	}
+	return balance >= 0
 }
 
 // dropRepeats leaves out the inserted rows that repeat another, in the tables with some IDs.

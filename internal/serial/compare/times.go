@@ -23,6 +23,8 @@ type stamp struct {
 	rowSeen time.Time
 	// moved is how much later it is than the time that it has replaced, or 0.
 	moved time.Duration
+	// lacksDate says that the cell has only a time of day. The stamp is then on the day on which its run began.
+	lacksDate bool
 }
 
 // clockMargin allows for times that are rounded to seconds, and for clocks that were read just before a scenario.
@@ -30,7 +32,15 @@ const clockMargin = 2 * time.Second
 
 // explains reports whether the delays of two runs explain the difference between their stamps.
 func (s stamp) explains(other stamp) bool {
-	if s.at.Equal(other.at) || s.at.Before(s.began) && other.at.Before(other.began) { // each run has its own past
+	if s.lacksDate {
+		s.lacksDate = false
+		return slices.ContainsFunc([]int{0, -1, 1, -2, 2}, func(days int) bool {
+			onDay := s
+			onDay.at = s.at.AddDate(0, 0, days)
+			return onDay.explains(other)
+		})
+	}
+	if s.at.Equal(other.at) || s.isAsOldAs(other) {
 		return true
 	}
 	for _, unit := range []time.Duration{0, time.Minute, time.Hour, 24 * time.Hour} {
@@ -46,14 +56,29 @@ func (s stamp) explains(other stamp) bool {
 	return false
 }
 
+// isAsOldAs reports whether two times may both have been copied from what their runs had stored before their scenarios.
+func (s stamp) isAsOldAs(other stamp) bool {
+	const setupMargin = 10 * time.Minute // by which the setups of two runs may differ
+	age, otherAge := s.began.Sub(s.at), other.began.Sub(other.at)
+	return age > 0 && otherAge > 0 && (age-otherAge).Abs() <= setupMargin
+}
+
+// months returns by how many whole months a time has moved, or 0 if it has moved by anything else.
+func (s stamp) months() int {
+	const shortestMonth = 28
+	was := s.at.Add(-s.moved)
+	if was.Day() != s.at.Day() && was.Day() <= shortestMonth { // a later day may be cut, or spill into the next month
+		return 0
+	}
+	return int(math.Round(s.moved.Hours() / (24 * 365.25 / 12)))
+}
+
 // movedAsFarAs reports whether two runs have added the same to an earlier time. Months have different lengths.
 func (s stamp) movedAsFarAs(other stamp) bool {
-	const day = 24 * time.Hour
-	margin := clockMargin
-	if other.moved.Abs() >= 28*day {
-		margin += 3 * day
+	if other.moved == 0 {
+		return false
 	}
-	return other.moved != 0 && (s.moved-other.moved).Abs() <= margin
+	return (s.moved-other.moved).Abs() <= clockMargin || other.months() != 0 && s.months() == other.months()
 }
 
 // constants returns the least and the most that a program may have added to its clock, if it has first truncated the
@@ -100,8 +125,11 @@ func (r *Row) stamps(column string, start time.Time) []stamp {
 			s.rowSeen = s.began.Add(r.lastSeen)
 		}
 		for _, word := range words(c.Value) {
-			var ok bool
-			if s.at, ok = parseTime(word, start); ok {
+			if at, ok := parseTime(word, start); ok {
+				s.at, s.lacksDate = at, false
+				all = append(all, s)
+			} else if at, ok := parseTimeOfDay(word, s.began); ok {
+				s.at, s.lacksDate = at, true
 				all = append(all, s)
 			}
 		}
@@ -139,6 +167,20 @@ func parseTime(word string, start time.Time) (_ time.Time, ok bool) {
 	for _, layout := range timeLayouts {
 		if t, err := time.ParseInLocation(layout, word, time.UTC); err == nil {
 			return t, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// parseTimeOfDay returns the time that a word such as 14:30 stands for on some day.
+func parseTimeOfDay(word string, day time.Time) (_ time.Time, ok bool) {
+	if !strings.Contains(word, ":") {
+		return time.Time{}, false
+	}
+	for _, layout := range []string{time.TimeOnly, "15:04"} {
+		if t, err := time.Parse(layout, word); err == nil {
+			year, month, date := day.UTC().Date()
+			return time.Date(year, month, date, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), time.UTC), true
 		}
 	}
 	return time.Time{}, false

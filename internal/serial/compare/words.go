@@ -124,6 +124,9 @@ func isZeroTime(word string) bool {
 		strings.HasPrefix(word, "1970-01-01")
 }
 
+// isZeroID reports whether a word is what the zero value of an id looks like, such as 0 or the nil UUID.
+func isZeroID(word string) bool { return strings.Trim(word, "0-") == "" }
+
 // IsTime reports whether a value is written as a date or a time of day.
 func IsTime(value string) bool { return isMoment(value) }
 

@@ -27,11 +27,23 @@ func (d Detour) Undo(later Changes) (all Changes) {
 				undone.Changes = append(undone.Changes, c)
 			} else if c = c.without(was.After, made.After); !c.isEmpty() {
 				undone.Changes = append(undone.Changes, c)
+			} else if made.Before == nil && later.referTo(made.After, table) {
+				undone.Rows = append(slices.Clip(undone.Rows), made.After) // as the row of the first login is
 			}
 		}
 		all = append(all, &undone)
 	}
 	return all
+}
+
+// referTo reports whether another table has got a value that may be the id of a row in some table.
+func (all Changes) referTo(row Row, table *Delta) bool {
+	isID := func(c Cell) bool {
+		return mayBeID(c.Value) && slices.ContainsFunc(row, func(own Cell) bool { return own.Value == c.Value })
+	}
+	return slices.ContainsFunc(all, func(d *Delta) bool {
+		return d != table && slices.ContainsFunc(slices.Concat(d.Written()...), isID)
+	})
 }
 
 // byRow returns the changes of a table by the identities of their rows.
