@@ -31,7 +31,7 @@ type Limit struct {
 	Count int `json:"count,omitempty"`
 	// Among, unless it is empty, has all that there may be.
 	Among Values `json:"among,omitempty"`
-	// Steady has the only values that every fault-free world may name. No single world can tell that, so the search
+	// Steady has the only values that most fault-free worlds may name. No single world can tell that, so the search
 	// checks it. It applies only beside a Count.
 	Steady Values `json:"steady,omitempty"`
 }

@@ -111,6 +111,18 @@ func CoversSymptom(known, b *results.Failure) bool {
 	return !slices.ContainsFunc(b.Signature, func(line string) bool { return !slices.Contains(known.Signature, line) })
 }
 
+// FailSameCheck reports whether b has the symptom of a known failure, or another one that the same line reports in the
+// same first words. The checker calls one illegal history a stale read, and the next a lost write.
+func FailSameCheck(known, b *results.Failure) bool {
+	switch {
+	case CoversSymptom(known, b):
+		return true
+	case len(known.Signature) == 0 || len(b.Signature) == 0:
+		return false
+	}
+	return known.Site == b.Site && known.Signature[0] == b.Signature[0]
+}
+
 // StuckWork is the name by which a test accepts the failures that a hanging goroutine explains.
 const StuckWork = "stuck work"
 

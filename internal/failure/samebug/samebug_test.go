@@ -257,3 +257,23 @@ func TestSharesDetail(t *testing.T) {
 		}
 	}
 }
+
+func TestOneCheckMayHaveSeveralSymptoms(t *testing.T) {
+	failure := func(line int, check, property string) *results.Failure {
+		site := plan.Site{Func: "TestRegister", Line: line}
+		return &results.Failure{Property: property, Site: site, Signature: []string{check, property}}
+	}
+	known := failure(7, "the history is illegal", "lost write")
+	for _, c := range []struct {
+		other *results.Failure
+		want  bool
+	}{
+		{failure(7, "the history is illegal", "stale read"), true},
+		{failure(9, "the history is illegal", "stale read"), false},
+		{failure(7, "the servers don't recover", "no recovery"), false},
+	} {
+		if got := FailSameCheck(known, c.other); got != c.want {
+			t.Errorf("FailSameCheck is %t for %+v; want %t", got, c.other, c.want)
+		}
+	}
+}

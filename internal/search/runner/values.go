@@ -59,6 +59,9 @@ func (r *Runner) UpdateLimits(s Sightings) {
 		was, now := r.baseline.LimitOf(file), results.Limit{}
 		if faultless := r.faultlessLike(file); faultless != "" {
 			now = results.Limit{Count: s.count(file, faultless, was.Count), Among: s.among(file, was.Among)}
+			if now.Among == nil {
+				now.Among = s.amongOfFaultless(file, faultless)
+			}
 		}
 		if now.Count > 0 {
 			now.Steady = steady()[file]
@@ -74,14 +77,14 @@ func (r *Runner) UpdateLimits(s Sightings) {
 	}
 }
 
-// faultlessLike returns the known failure that needs no fault and has the symptom of a file, or "". A file with a cause
-// is limited beside such a one, since its fault may only have moved that bug to other values.
+// faultlessLike returns a known failure that needs no fault and fails the check of a file, or "". A file with a cause
+// is limited beside such a one, since its fault may only have moved that bug to other values, or given it another name.
 func (r *Runner) faultlessLike(file string) string {
 	f, _ := accept.Read(file) // was read already
 	files := r.baseline.Files()
 	i := slices.IndexFunc(files, func(name string) bool {
 		other, _ := accept.Read(name)
-		return accept.NeedsNoFault(other) && samebug.CoversSymptom(results.FailureIn(other), results.FailureIn(f))
+		return accept.NeedsNoFault(other) && samebug.FailSameCheck(results.FailureIn(other), results.FailureIn(f))
 	})
 	if i < 0 {
 		return ""
@@ -106,6 +109,18 @@ func (s Sightings) count(file, faultless string, was int) int {
 		return max(count, was)
 	}
 	return count
+}
+
+// amongOfFaultless returns the values of a failure that needs no fault, if a file has named no others. Too few worlds may
+// have met that file to close a list of its own, but it is probably the same bug.
+func (s Sightings) amongOfFaultless(file, faultless string) results.Values {
+	all := s.among(faultless, nil)
+	met, rarest := s.Met.Of(file).Values.All()
+	saved, _ := s.Saved.Of(file).Values.All()
+	if isOpen := s.Met.Of(file).Values.Worlds > 0 && rarest == 0; isOpen || !all.Includes(met.With(saved)) {
+		return nil
+	}
+	return all
 }
 
 // among returns all values that the failure of a file may name, or nil if further worlds are likely to name others.

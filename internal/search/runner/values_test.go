@@ -42,3 +42,21 @@ func TestLimitsFollowWhatTheWorldsHaveNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestRareEntryTakesTheValuesOfTheFaultlessOne(t *testing.T) {
+	set := func(text string) results.Values { return results.ValuesOf(strings.Fields(text)) }
+	for named, want := range map[string]string{"a": "a b", "a c": ""} {
+		var s Sightings
+		meet := func(file, values string) {
+			known := results.Accepted{Name: file, Occurred: true, Values: set(values), MostValues: len(set(values))}
+			s.Met.Add(&results.Outcome{Accepted: []results.Accepted{known}})
+		}
+		for range enoughWorlds {
+			meet("faultless", "a b")
+		}
+		meet("rare", named)
+		if got := s.amongOfFaultless("rare", "faultless"); !slices.Equal(got, set(want)) {
+			t.Errorf("an entry that has named %s is limited to %x; want %x", named, got, set(want))
+		}
+	}
+}
