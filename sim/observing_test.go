@@ -55,6 +55,7 @@ func observations() []observation {
 
 // otherOptions says why the remaining fields of worker.Options are not among the observations.
 var otherOptions = map[string]string{
+	"OnlyOwnData":     "it decides which findings fail a world",
 	"Verify":          "the runner turns it into Steps and Compare",
 	"LongHold":        "it delays a goroutine",
 	"Unaccept":        "it injects the faults that accepted files would withhold",
