@@ -26,7 +26,7 @@ var zones = []string{"America/New_York", "Asia/Kolkata", "Pacific/Auckland"}
 // surround draws the surroundings of a node that runs tests. The world of seed 0 has none.
 func (w *World) surround(n *node.Node) (s surroundings) {
 	r := w.Rand("surroundings")
-	if w.Seed() == 0 {
+	if w.input.Seed == 0 {
 		return s
 	}
 	switch r.IntN(24) {

@@ -240,8 +240,8 @@ func (w *World) Handle() any { return w.handle }
 // Injector returns what injects the world's faults.
 func (w *World) Injector() *faults.Injector { return w.injector }
 
-// Seed implements [api.World].
-func (w *World) Seed() uint64 { return w.input.Seed }
+// Seed implements [api.World]. A twin with other random bytes shows another one, since ids may be made of it.
+func (w *World) Seed() uint64 { return w.input.Seed ^ saltOf(w.serial.beginningTwin()) }
 
 // Now implements [api.World].
 func (w *World) Now() time.Time { return kernel.WorldTime() }

@@ -66,6 +66,24 @@ func TestValuesThatVaryWithoutARace(t *testing.T) {
 	}
 }
 
+func TestIDOfAnOutsideService(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	sim.Test(t, func(w *sim.World) {
+		services.Fake(w, "http://pay.example", services.Response("POST /charges", 201, `{"id": "ch_$number"}`))
+		w.Node("api", func(context.Context, *sim.Node) error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if post("http://pay.example/charges", "Order", r.URL.RawQuery) != nil {
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}
+			}))
+		})
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, Storm: onlyKills})
+	})
+}
+
 func inOrderOfMap(count int) (text string) {
 	set := make(map[int]bool)
 	for n := range count {
