@@ -87,6 +87,22 @@ func TestSecondReadingMakesNoKeyConstant(t *testing.T) {
 	}
 }
 
+func TestRowsMayNameASecondLogin(t *testing.T) {
+	const before, logins = `{"logins": [{"id": $A}]}`, `{"logins": [{"id": $A}, {"id": $B}]`
+	const wanted = `{"logins": [{"id": $A}], "orders": [{"n": 1, "by": $A}, {"n": 2, "by": $A}]}`
+	want := changed(0, before, wanted, time.Second)
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{want}, Twins: []state.Changes{changed(1, before, wanted, time.Second)},
+	}})
+	login := state.Detour{After: changed(2, before, logins+"}", time.Second)}
+	for second, difference := range map[string]string{"$B": "", "109999": "link orders.by"} {
+		got := changed(2, before, logins+`, "orders": [{"n": 1, "by": $A}, {"n": 2, "by": `+second+`}]}`, time.Second)
+		if found := summary(m.Diff(login.Undo(got), want)); found != difference {
+			t.Errorf("an order by %s has the difference %q; want %q", second, found, difference)
+		}
+	}
+}
+
 func TestElementsAreChildRows(t *testing.T) {
 	const orders = `{"products": [{"id": $A, "name": "mug"}, {"id": $B, "name": "pot"}], "t": [{"id": 1, "in": %s}]}`
 	for _, row := range []struct{ name, before, wanted, got, want string }{
@@ -151,4 +167,23 @@ func BenchmarkFortyTimesTheElements(b *testing.B) {
 		few, many = few+cost(100, 40), many+cost(4000, 1)
 	}
 	b.ReportMetric(float64(many)/float64(few), "×time")
+}
+
+func TestValuesThatAreApart(t *testing.T) {
+	const row = `{"t": [{"n": 1, "at": "$time", "id": "$hex"}]}`
+	m, table := learnFrom(row), inRun(0, row)[0]
+	for _, c := range []struct {
+		column, a, b string
+		want         bool
+	}{
+		{"n", "1", "2", true},
+		{"id", "a1b2c3d4e5f6a7b8", "b1b2c3d4e5f6a7b8", false},
+		{"at", "2000-01-01T10:00:00Z", "2000-01-01T10:00:05Z", false},
+		{"at", "2000-01-01T10:00:00Z", "2001-01-01T10:00:00Z", true},
+		{"at", "2000-01-01T10:00:00Z", "never", true},
+	} {
+		if got := m.AreApart(table, c.column, c.a, c.b); got != c.want {
+			t.Errorf("AreApart is %t for %s and %s; want %t", got, c.a, c.b, c.want)
+		}
+	}
 }

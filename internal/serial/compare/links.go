@@ -113,6 +113,13 @@ func referencesAmong(mentions []mention) (all []reference) {
 func diffLinks(got, want view) (all []Difference) {
 	all = sharedIDs(got, want)
 	g, w := got.references(), want.references()
+	for _, references := range [][]reference{g, w} {
+		for i, r := range references {
+			if rows := got[r.to.column.table].earlier; rows != nil && rows[0].Table.HasDetourRows {
+				references[i].siblings = 0 // they are split between two logins
+			}
+		}
+	}
 	extra, missing := without(g, w, reference.text), without(w, g, reference.text)
 	for _, r := range extra[:min(len(extra), maxPaired)] {
 		link := &Link{Got: r.to.row}

@@ -17,6 +17,8 @@ type Delta struct {
 	// Began is when the scenario began.
 	Began   time.Time
 	Changes []Change `json:",omitempty"`
+	// HasDetourRows says that a [Detour] has added some of Rows, which stand for earlier ones.
+	HasDetourRows bool `json:",omitempty"`
 }
 
 // A Change is an inserted, updated or deleted row.

@@ -29,6 +29,7 @@ func (d Detour) Undo(later Changes) (all Changes) {
 				undone.Changes = append(undone.Changes, c)
 			} else if made.Before == nil && later.referTo(made.After, table) {
 				undone.Rows = append(slices.Clip(undone.Rows), made.After) // as the row of the first login is
+				undone.HasDetourRows = true
 			}
 		}
 		all = append(all, &undone)
