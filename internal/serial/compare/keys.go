@@ -3,6 +3,7 @@ package compare
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
@@ -167,9 +168,12 @@ func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
 		var from []int
 		own.Before, _ = convert(c.Before)
 		own.After, from = convert(c.After)
-		seen := append(slices.Clip(c.Seen), 0) // a row may have no cell but its path
 		for _, i := range from {
-			own.Seen = append(own.Seen, seen[i])
+			var seen time.Duration // unless a tracker has noted it
+			if i < len(c.Seen) {
+				seen = c.Seen[i]
+			}
+			own.Seen = append(own.Seen, seen)
 		}
 		keyed.Changes = append(keyed.Changes, own)
 	}

@@ -34,7 +34,9 @@ func (s *stores) noteCall(c *site.Call) {
 	}
 	kernel.Unmarked(0, func() {
 		counts := isWrite && s.w.injector.Count() > 0
-		if !counts && s.unseen == nil && s.sites == nil {
+		var watchesSites, watchesUnseen bool
+		s.locked(func() { watchesSites, watchesUnseen = s.sites != nil, s.unseen != nil })
+		if !counts && !watchesSites && !watchesUnseen {
 			return
 		}
 		now, _ := kernel.Now()
@@ -47,10 +49,10 @@ func (s *stores) noteCall(c *site.Call) {
 		if counts && isProgram {
 			s.locked(func() { s.callsSinceFault++ })
 		}
-		if s.sites != nil && isProgram && isWrite && !c.OnlyReads() {
+		if watchesSites && isProgram && isWrite && !c.OnlyReads() {
 			s.noteSite(c)
 		}
-		if s.unseen != nil {
+		if watchesUnseen {
 			s.noteUnseen(c, caller, isProgram)
 		}
 	})
