@@ -111,6 +111,8 @@ func systemEdits() []edit {
 		{file: "crypto/crypto.go", decl: "(Hash).Available", op: atEntry, text: "hashes := simHashes()"},
 		{file: "crypto/x509/root.go", decl: "systemRootsPool", op: atEntry, text: "if own := simRoots(); own != nil { return own }"},
 
+		// Each process runs this function, but all share what it sets, so the race detector would see their writes.
+		{file: "net/http/http2.go", decl: "init", op: atEntry, text: "if http2.NoBody != nil { return }"},
 		{file: "net/http/transport.go", decl: "(*Transport).roundTrip", op: atEntry, text: "t = t.simOwned()"},
 		{file: "net/http/transport.go", decl: "(*Transport).CloseIdleConnections", op: atEntry, text: "t = t.simOwned()"},
 		{file: "net/http/server.go", decl: "(*ServeMux).registerErr", op: atEntry, text: "mux = mux.simOwned()"},
