@@ -9,9 +9,10 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// A pass must claim no more than the test could have seen. So the fault-free world of each write asks what would have
-// gone unnoticed: a value that is masked without a reason (varying.go), a damaged change (damage.go), a write to a store
-// that is not read, or a worker that does not recover.
+// A pass must claim no more than the test could have seen. So the fault-free world of each write
+// asks what would have gone unnoticed: a value that is masked without a reason (varying.go), a
+// damaged change (damage.go), a write to a store that is not read, or a worker that does not
+// recover.
 
 // A blindSpot is something that a request does, and that no world checks.
 type blindSpot struct {
@@ -143,8 +144,8 @@ func (j *judge) unseenWrites() (spots []blindSpot) {
 	return spots
 }
 
-// readsOwnData reports whether the test itself reads what the request stores. It does if State shows an effect, or if only
-// GET requests do.
+// readsOwnData reports whether the test itself reads what the request stores. It does if State
+// shows an effect, or if only GET requests do.
 func (j *judge) readsOwnData() bool {
 	action := j.inputs()[0].Action
 	if j.profile.changes(action, func(d *state.Delta) bool { return d.Origin == state.Stored && d.Server == "" }) {

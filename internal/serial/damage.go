@@ -9,8 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// Each mask and each exemption could hide a write. To find out whether one does, this file takes a reference, damages one
-// of the request's changes at a time, and asks the judge about the result.
+// Each mask and each exemption could hide a write. To find out whether one does, this file takes a
+// reference, damages one of the request's changes at a time, and asks the judge about the result.
 
 // A damage replaces one change of a table by others.
 type damage struct {
@@ -32,8 +32,8 @@ func (d damage) applyTo(reading state.Changes) state.Changes {
 	return reading
 }
 
-// maxDamages is how often one column or the rows of one table are damaged, each time in another kind of row. Each damage
-// costs a comparison of all data.
+// maxDamages is how often one column or the rows of one table are damaged, each time in another
+// kind of row. Each damage costs a comparison of all data.
 const maxDamages = 8
 
 // unnoticedDamage returns the places in which a damage passes. The judge is the thorough one for a single request.

@@ -13,10 +13,11 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// This file has the reasons for which a reading may pass, although no serial order at the usual pace explains it. Three
-// more have files of their own: an error with the status 200 (responses.go), the attempts of a job queue
-// (bookkeeping.go), and leases and caches (leases.go). For each exemption, there is a similar bug that must still fail, in package
-// test/bugs/effects or in aging_test.go.
+// This file has the reasons for which a reading may pass, although no serial order at the usual
+// pace explains it. Three more have files of their own: an error with the status 200
+// (responses.go), the attempts of a job queue (bookkeeping.go), and leases and caches (leases.go).
+// For each exemption, there is a similar bug that must still fail, in package test/bugs/effects or
+// in aging_test.go.
 
 // harmlessResponses are the reasons why responses may differ from the responses of an order whose data is right.
 var harmlessResponses = []func(j *judge, o order, differences []compare.Difference) bool{

@@ -206,7 +206,8 @@ func (s *Spec) IsRight(h History, r Reading) (bool, []Script) {
 	})
 }
 
-// HasMoreResults reports whether all serial orders of a history have the result of a GET request that some results lack.
+// HasMoreResults reports whether all serial orders of a history have the result of a GET request
+// that some results lack.
 func (s *Spec) HasMoreResults(h History, at Stage, results state.Changes) (bool, []Script) {
 	return ask(s, func(*profile) bool {
 		isMissing := func(d *state.Delta) bool {

@@ -77,8 +77,8 @@ func (s *Spec) findLeases(p *profile) {
 	s.options.Ignore = slices.Concat(s.options.Ignore, p.leases)
 }
 
-// OnlyRenews reports whether a change has done no more than renew some times of a row. It was read at the time now, in a
-// world that began at start.
+// OnlyRenews reports whether a change has done no more than renew some times of a row. It was read
+// at the time now, in a world that began at start.
 func OnlyRenews(c state.Change, isTime func(state.Cell) bool, start, now time.Time) bool {
 	written := c.Written()
 	if c.Before == nil || len(c.Before) != len(c.After) || len(written) == 0 {
@@ -96,8 +96,9 @@ func OnlyRenews(c state.Change, isTime func(state.Cell) bool, start, now time.Ti
 	return true
 }
 
-// outrunsClock reports whether a time has moved further than a renewal can move it, as when a membership gains a year. A
-// renewal sets a time to the present, or moves it ahead by as much as the clock has moved.
+// outrunsClock reports whether a time has moved further than a renewal can move it, as when a
+// membership gains a year. A renewal sets a time to the present, or moves it ahead by as much as
+// the clock has moved.
 func outrunsClock(before, after []time.Time, start, now time.Time) bool {
 	const margin = 2 * time.Second // for times that are rounded
 	if len(before) != 1 || len(after) != 1 {

@@ -80,7 +80,8 @@ func allCells(reading state.Changes, table *state.Delta) state.Row {
 	return slices.Concat(deltaOf(reading, table).Written()...)
 }
 
-// differ reports whether two lists of cells have other values in a column, apart from ids and from times that are close.
+// differ reports whether two lists of cells have other values in a column, apart from ids and from
+// times that are close.
 func (own ownership) differ(table *state.Delta, a, b state.Row, column string) bool {
 	one, _ := a.Value(column)
 	other, _ := b.Value(column)

@@ -111,8 +111,9 @@ func (s Sightings) count(file, faultless string, was int) int {
 	return count
 }
 
-// amongOfFaultless returns the values of a failure that needs no fault, if a file has named no others. Too few worlds may
-// have met that file to close a list of its own, but it is probably the same bug.
+// amongOfFaultless returns the values of a failure that needs no fault, if a file has named no
+// others. Too few worlds may have met that file to close a list of its own, but it is probably the
+// same bug.
 func (s Sightings) amongOfFaultless(file, faultless string) results.Values {
 	all := s.among(faultless, nil)
 	met, rarest := s.Met.Of(file).Values.All()

@@ -133,7 +133,8 @@ func (l *learner) latestUnixTime(s sample) (latest time.Time) {
 	return latest
 }
 
-// fixedLength returns the length that some words all have, if that shows a generator of short ids. Otherwise it returns 0.
+// fixedLength returns the length that some words all have, if that shows a generator of short ids.
+// Otherwise it returns 0.
 func fixedLength(words map[string]bool) (length int) {
 	const fewest, shortest = 3, 4
 	onlyNumbers := true // an amount may have fewer digits next time

@@ -9,7 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// fromTexts returns the model of an original, its twin and a variation, and how a further run differs from the original.
+// fromTexts returns the model of an original, its twin and a variation, and how a further run
+// differs from the original.
 func fromTexts(original, twin, variation, got string) (*Model, string) {
 	want := inRun(0, original)
 	m := Learn(Options{Start: start}, []Group{{

@@ -1,10 +1,10 @@
 // Package compare finds the differences between the changes that two runs have made to a system, apart from what
 // may differ in any two runs.
 //
-// A [Model] learns what may differ from fault-free runs of the same requests, and knows no name of a column. One of
-// those runs has twins, which differ from it only in their random bytes or in their clocks. What a twin changes is an id
-// or a time (causes.go), even if it is a part of a name (keys.go). Each cell gets the strictest of these rules on which
-// all runs agree:
+// A [Model] learns what may differ from fault-free runs of the same requests, and knows no name of
+// a column. One of those runs has twins, which differ from it only in their random bytes or in
+// their clocks. What a twin changes is an id or a time (causes.go), even if it is a part of a name
+// (keys.go). Each cell gets the strictest of these rules on which all runs agree:
 //
 //   - The values have to be equal.
 //   - They have to be equal apart from their times and ids, as in "invoices/….pdf".
@@ -13,9 +13,10 @@
 //   - Only the beginning and the end of a value have to be equal, which may both be empty. NULL is not a value.
 //   - The cell is left out.
 //
-// The first two rules hold for whole columns. The others hold only for the kind of row in which a column has varied, so
-// a random value in one row hides nothing in another (learn.go). The last two could hide a race, so the model lists each
-// such [Place]. The elements of nested JSON count as rows of their own (elements.go).
+// The first two rules hold for whole columns. The others hold only for the kind of row in which a
+// column has varied, so a random value in one row hides nothing in another (learn.go). The last two
+// could hide a race, so the model lists each such [Place]. The elements of nested JSON count as
+// rows of their own (elements.go).
 //
 // A comparison has three passes. The first matches the masked rows (diff.go). The second looks behind the masks: a
 // time may differ only by what the delays of a run explain, and a value that the wanted run has replaced must have

@@ -9,8 +9,9 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// The elements of nested JSON are child rows. Their order does not count, but their values stay together. So a flag that
-// moves from one address to another is a difference, although each column has the same values as before.
+// The elements of nested JSON are child rows. Their order does not count, but their values stay
+// together. So a flag that moves from one address to another is a difference, although each column
+// has the same values as before.
 
 // byElement returns the cells of a row by their elements. An element that only holds others has no cells.
 func byElement(row state.Row) map[string]state.Row {

@@ -54,8 +54,8 @@ func (m *Model) isRoutine(row *Row) bool {
 	return examples == nil || slices.ContainsFunc(examples, row.resembles)
 }
 
-// resembles reports whether a row has at least half of the values of another that are not masked. A round that has failed
-// resembles the usual ones, but a refund is unlike a periodic fee.
+// resembles reports whether a row has at least half of the values of another that are not masked. A
+// round that has failed resembles the usual ones, but a refund is unlike a periodic fee.
 func (r *Row) resembles(other *Row) bool {
 	own, balance := r.Masked.Set(), 0
 	for _, c := range other.Masked {

@@ -37,7 +37,7 @@ type serialWorld struct {
 	// standsIn says that the world is a failing reference, which runs in the place of a world that needs it.
 	standsIn bool
 
-	// onlyOwnData is worker.Options.OnlyOwnData.
+	// onlyOwnData says that the world reports no finding that its references have by themselves.
 	onlyOwnData bool
 
 	begun      bool

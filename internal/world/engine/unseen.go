@@ -14,8 +14,8 @@ import (
 	"github.com/terrella-go/terrella/internal/world/node"
 )
 
-// seenCalls is what workload.Serial notes of the programs' calls, to hold it against the data that it has read. The lock of
-// the stores guards it.
+// seenCalls is what workload.Serial notes of the programs' calls, to hold it against the data that
+// it has read. The lock of the stores guards it.
 type seenCalls struct {
 	callsSinceFault int
 	// sites is nil unless the world watches them. It has them by their keys.

@@ -1,8 +1,9 @@
 // Package expiry decides which items with a deadline workload.Serial compares, such as the keys of Redis.
 //
-// An item that was given a short life is left out, as locks, rate limits and most caches are. Any other item stays in all
-// readings until a program deletes it, even when its end is near or has come. So the passing of time changes nothing
-// that is compared, and an expiry never looks like a lost row, or like the work of a scheduled job.
+// An item that was given a short life is left out, as locks, rate limits and most caches are. Any
+// other item stays in all readings until a program deletes it, even when its end is near or has
+// come. So the passing of time changes nothing that is compared, and an expiry never looks like a
+// lost row, or like the work of a scheduled job.
 package expiry
 
 import (

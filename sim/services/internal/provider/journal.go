@@ -51,8 +51,8 @@ func (a *API) accepted() (calls []*Call) {
 	return calls
 }
 
-// Read returns a table for each route, with a row for each call that has had an effect. It leaves out the PUT and DELETE
-// requests that later ones have superseded.
+// Read returns a table for each route, with a row for each call that has had an effect. It leaves
+// out the PUT and DELETE requests that later ones have superseded.
 func (a *API) Read() (s state.State, _ error) {
 	calls := slices.DeleteFunc(a.accepted(), func(c *Call) bool { return c.onlyReads })
 	superseded, doubtful := supersededAmong(calls)
