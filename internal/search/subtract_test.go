@@ -201,6 +201,21 @@ func TestBugWithRandomValuesCoversNoneThatAFaultAlwaysLoses(t *testing.T) {
 	}
 }
 
+// A kill may turn the clients to a key that they would not have reached without it.
+func TestTwinsHaveTheOperationsOfTheirWorld(t *testing.T) {
+	run := pool.Serial(func(t pool.Task) *pool.Outcome {
+		if len(t.Faults) > 0 {
+			t.Chosen, t.Ops = true, []plan.Op{{}}
+		}
+		return worldsThat(func([]string) []string { return []string{fmt.Sprint("lost ", len(t.Ops))} })(t)
+	})
+	task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{{Kind: "kill", Groups: [][]string{{"ack"}}}}}}
+	bug := Bug{Failure: failing("lost"), NeedsNoFault: true, Twins: new(Twins)}
+	if r := (Known{bug}).Subtract(run, task, run(task)); r.Failure != nil {
+		t.Errorf("%q is left, although the same operations lose that without a fault", r.Failure.Message)
+	}
+}
+
 func TestKnownBugCoversNoMoreValuesThanItHad(t *testing.T) {
 	faultless := Bug{Failure: failing("lost"), File: "faultless", NeedsNoFault: true, Limit: results.Limit{Count: 2}}
 	killed := lostAfter("ack")

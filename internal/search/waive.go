@@ -26,8 +26,13 @@ func isWaived(t pool.Task, key uint64) bool {
 
 // waiver returns what lets a world go past a failure of the bug.
 func (b Bug) waiver(f *results.Failure) results.Waiver {
-	words := results.ValuesIn(strings.Join(f.Signature, " "))
-	return results.Waiver{Key: f.Key, Limit: b.Limit, Words: words, File: b.File, GoesOn: b.IsAccepted && b.NeedsNoFault}
+	goesOn := b.IsAccepted && b.NeedsNoFault
+	return results.Waiver{Key: f.Key, Limit: b.Limit, Words: wordsOf(f), File: b.File, GoesOn: goesOn}
+}
+
+// wordsOf returns what a failure says that is no value.
+func wordsOf(f *results.Failure) results.Values {
+	return results.ValuesIn(strings.Join(f.Signature, " "))
 }
 
 // ValuesByFile returns what a run has named, by the files of the bugs that it went past. If it has several waivers for
@@ -57,7 +62,7 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 	if b.Twins == nil || len(d.Begun) == 0 {
 		return w, b.suffices(p, t, o, -1)
 	}
-	b.Twins.choose(t.Case, d.Case.Faults, w.Key)
+	b.Twins.choose(t.Case, d.Case, w.Key)
 	named := valuesIn(p, unobserved(t), w.Key)
 	switch usual, areAll := b.Twins.collect(p, named); {
 	case usual != nil && usual.Includes(named):
@@ -83,12 +88,13 @@ type Twins struct {
 	named []results.Values
 }
 
-// choose turns to the twins of a case, and to the failures with some key.
-func (ts *Twins) choose(c plan.Case, planned []faults.Fault, key uint64) {
+// choose turns to the twins of a case, and to the failures with some key. Drawn is what the case has led to.
+func (ts *Twins) choose(c, drawn plan.Case, key uint64) {
 	c = c.Clone()
+	c.Chosen, c.Ops = drawn.Chosen, drawn.Ops // a fault may have turned the clients to other keys
 	c.Until, c.Haste = 0, plan.Haste{}
 	c.Given = true
-	c.Faults = slices.DeleteFunc(slices.Clone(planned), func(f faults.Fault) bool { return !f.Spec().Setting })
+	c.Faults = slices.DeleteFunc(slices.Clone(drawn.Faults), func(f faults.Fault) bool { return !f.Spec().Setting })
 	if key != ts.key || !reflect.DeepEqual(c, ts.first) {
 		*ts = Twins{first: c, key: key}
 	}

@@ -90,6 +90,7 @@ func TestDamagedFiles(t *testing.T) {
 		{"works POST /trips\n", "values 2\n", `between the lines "failure" and "file"`},
 		{"works POST /trips\n", "failure a write is lost\nvalues 0\nfile lost.json\n", "want a positive number"},
 		{"works POST /trips\n", "failure a write is lost\namong bob\nfile lost.json\n", "want digests"},
+		{"works POST /trips\n", "failure a write is lost\ncensus 1 -2\nfile lost.json\n", "want a number of values"},
 		{"works POST /trips\n", "missing x\n", `has no line "finding" above it`},
 	} {
 		_, err := Parse([]byte(strings.Replace(text, c.old, c.new, 1)))
@@ -147,7 +148,7 @@ func FuzzParse(f *testing.F) {
 	_, text := sample(f)
 	f.Add(text)
 	f.Add("baseline 1\nfinding \"a\\n\" # b\nrequest \" # \"\nkeep # c\n")
-	f.Add("baseline 2\nfailure lost\nvalues 2 # a\namong 1f 00c0ffee\nsteady 1f\nfile lost.json\n")
+	f.Add("baseline 2\nfailure lost\nvalues 2 # a\namong 1f 00c0ffee\nsteady 1f\ncensus 0 2\nfile lost.json\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		first, err := Parse([]byte(text))
 		if err != nil {

@@ -15,8 +15,8 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
-// version is the latest one, which adds the words "needs", "failure", "values", "among", "steady" and "file". A file
-// without them is written as version 1, so that an update changes no more lines than it has to.
+// version is the latest one, which adds the words "needs", "failure", "values", "among", "steady", "census" and
+// "file". A file without them is written as version 1, so that an update changes no more lines than it has to.
 const version = 2
 
 // powerFailure is the value of "needs".
@@ -84,6 +84,9 @@ func (f *File) Encode() []byte {
 		}
 		addDigests("\tamong", known.Limit.Among)
 		addDigests("\tsteady", known.Limit.Steady)
+		if census := known.Limit.Census; census != nil {
+			add("\tcensus", strings.Trim(fmt.Sprint(census), "[]"))
+		}
 		add("\tfile", known.File)
 	}
 	if f.footing != nil {
@@ -164,7 +167,7 @@ func (p *parser) parseLine(line string, number int) error {
 		return fmt.Errorf("%.40q needs a value", word)
 	case word == "file":
 		return p.parseFile(value)
-	case word == "values", word == "among", word == "steady":
+	case word == "values", word == "among", word == "steady", word == "census":
 		return p.parseLimit(word, value)
 	case word != "works" && word != "finding" && word != "failure":
 		return p.parseField(word, value)
@@ -201,25 +204,42 @@ func (p *parser) parseLimit(word, value string) (err error) {
 		return fmt.Errorf(`%q has to stand between the lines "failure" and "file"`, word)
 	}
 	limit := &p.failure.Limit
-	if word == "values" {
+	switch word {
+	case "values":
 		if limit.Count, err = strconv.Atoi(value); err != nil || limit.Count < 1 {
 			return fmt.Errorf("values is %.40q; want a positive number", value)
 		}
-		return nil
+	case "among":
+		limit.Among, err = withDigests(limit.Among, word, value)
+	case "steady":
+		limit.Steady, err = withDigests(limit.Steady, word, value)
+	case "census":
+		limit.Census, err = parseCensus(value)
 	}
-	digests := &limit.Among
-	if word == "steady" {
-		digests = &limit.Steady
-	}
-	for text := range strings.FieldsSeq(value) {
+	return err
+}
+
+// withDigests adds the digests of a line to those of the earlier lines with its word.
+func withDigests(digests results.Values, word, line string) (results.Values, error) {
+	for text := range strings.FieldsSeq(line) {
 		digest, err := strconv.ParseUint(text, 16, 32)
 		if err != nil {
-			return fmt.Errorf("%s has %.40q; want digests of eight hexadecimal digits", word, text)
+			return nil, fmt.Errorf("%s has %.40q; want digests of eight hexadecimal digits", word, text)
 		}
-		*digests = append(*digests, uint32(digest))
+		digests = append(digests, uint32(digest))
 	}
-	*digests = digests.With(nil)
-	return nil
+	return digests.With(nil), nil
+}
+
+func parseCensus(line string) (counts []int, err error) {
+	for text := range strings.FieldsSeq(line) {
+		count, err := strconv.ParseUint(text, 10, 31)
+		if err != nil {
+			return nil, fmt.Errorf("census has %.40q; want a number of values for each world", text)
+		}
+		counts = append(counts, int(count))
+	}
+	return counts, nil
 }
 
 // parseValue reads the rest of a line, and notes the comment at its end.
@@ -257,7 +277,7 @@ func (p *parser) parseVersion(word, value string) error {
 // parseField reads a line of the present entry.
 func (p *parser) parseField(word, value string) error {
 	const words = "works, finding, request, with, client, needs, missing, extra, column, message, keep, " +
-		"failure, values, among, steady and file"
+		"failure, values, among, steady, census and file"
 	e := p.entry
 	if e == nil {
 		e = new(Entry)

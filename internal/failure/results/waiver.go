@@ -34,6 +34,8 @@ type Limit struct {
 	// Steady has the only values that most fault-free worlds may name. No single world can tell that, so the search
 	// checks it. It applies only beside a Count.
 	Steady Values `json:"steady,omitempty"`
+	// Census has how many values the failure's check has named in each of some fixed worlds; see search.TakeCensus.
+	Census []int `json:"-"`
 }
 
 // IsZero reports whether the limit allows all values.
@@ -49,7 +51,8 @@ func (l Limit) Includes(other Limit) bool {
 
 // Equal reports whether two limits are the same.
 func (l Limit) Equal(other Limit) bool {
-	return l.Count == other.Count && slices.Equal(l.Among, other.Among) && slices.Equal(l.Steady, other.Steady)
+	hasSameValues := slices.Equal(l.Among, other.Among) && slices.Equal(l.Steady, other.Steady)
+	return l.Count == other.Count && hasSameValues && slices.Equal(l.Census, other.Census)
 }
 
 func (l Limit) allows(values Values) bool {

@@ -157,6 +157,7 @@ func (s *testSearch) run() (isDone bool) {
 	s.summarize(time.Since(began))
 	s.repeatElsewhere(s.sample)
 	s.reportUnreached()
+	s.reportGrowth()
 	s.reportGaps()
 	s.object()
 	return true

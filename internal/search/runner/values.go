@@ -17,7 +17,7 @@ import (
 
 // A bug that needs no fault can't be taken out of a world, so no run of today's program tells it from a second bug
 // with the same symptom. Only the past does. So an update of the baseline notes which values such a failure names,
-// how many in one world, and which in nearly all. Later worlds have to keep to that.
+// how many in one world, and which in nearly all. It also takes a census. Later worlds have to keep to that.
 
 // Sightings says how the worlds of a search have met the known failures.
 type Sightings struct {
@@ -57,7 +57,8 @@ func (r *Runner) UpdateLimits(s Sightings) {
 	steady := sync.OnceValue(func() map[string]results.Values { return search.SteadyValues(pool.Serial(r.host.Run)) })
 	for _, file := range r.baseline.Files() {
 		was, now := r.baseline.LimitOf(file), results.Limit{}
-		if faultless := r.faultlessLike(file); faultless != "" {
+		faultless := r.faultlessLike(file)
+		if faultless != "" {
 			now = results.Limit{Count: s.count(file, faultless, was.Count), Among: s.among(file, was.Among)}
 			if now.Among == nil {
 				now.Among = s.amongOfFaultless(file, faultless)
@@ -66,11 +67,16 @@ func (r *Runner) UpdateLimits(s Sightings) {
 		if now.Count > 0 {
 			now.Steady = steady()[file]
 		}
+		if now.Count > 0 && file == faultless && !s.IsExhaustive {
+			if now.Census = r.takeCensus(file, nil); now.Census == nil {
+				return
+			}
+		}
 		if now.Equal(was) {
 			continue
 		}
 		r.changeBaseline(func(b *baseline.File) { b.SetLimit(file, now) })
-		if !was.Includes(now) { // it may have taken in a second bug
+		if !was.Includes(now) || search.ChangeOf(was.Census, now.Census).IsGrowth() { // it may have taken in a second bug
 			r.Warn(fmt.Sprintf("changed in %s: %s now covers more values",
 				filepath.ToSlash(r.baselineName()), outside.Line(file)))
 		}

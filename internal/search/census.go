@@ -1,0 +1,111 @@
+package search
+
+import (
+	"math"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
+)
+
+// A second bug may add a value or two to a known failure, and still keep each world within its limits. But it moves many
+// worlds in one direction, which chance does not. So a census counts the values in fixed worlds, with their faults, and
+// a later run compares each world with its own past.
+
+const (
+	// censusWorlds is how many worlds a census counts.
+	censusWorlds = 64
+	// A comparison ends if none of the first quietWorlds has more values than it had.
+	quietWorlds = 16
+	// significance is the most often that an edit may look like growth by chance, if it redraws all worlds.
+	significance = 0.001
+)
+
+// CensusSeed returns the seed of one world of a census. It is the same for each base seed.
+func CensusSeed(world int) uint64 { return uint64(world) + 1 }
+
+// A census counts what the check of a known failure names.
+type census struct {
+	pool  pool.Pool
+	known *results.Failure
+	// seen has one failure for each key so far. The worlds go past all of them.
+	seen []*results.Failure
+}
+
+// count returns how many values the check names in one world. It is not ok if the pool has been stopped.
+func (c *census) count(world int) (values int, ok bool) {
+	t := pool.Task{Case: plan.Case{Seed: CensusSeed(world)}}
+	for _, f := range c.seen {
+		t = waiving(t, results.Waiver{Key: f.Key, GoesOn: true})
+	}
+	o := pool.Run(c.pool, t)
+	if o == nil {
+		return 0, false
+	}
+	if o.Failure != nil && !isWaived(t, o.Failure.Key) && len(c.seen) < maxAccepted {
+		c.seen = append(c.seen, o.Failure)
+		return c.count(world)
+	}
+	var named results.Values
+	for _, f := range c.seen {
+		if samebug.FailSameCheck(c.known, f) {
+			named = named.With(o.Waived[f.Key].Without(wordsOf(f)))
+		}
+	}
+	return len(named), true
+}
+
+// TakeCensus returns how many values the check of a known failure names in each world of the census. Given an earlier
+// census, it goes only as far as that can show growth. It returns nil if the pool is stopped.
+func TakeCensus(p pool.Pool, known *results.Failure, earlier []int) (counts []int) {
+	c := census{pool: p, known: known}
+	for world := range censusWorlds {
+		if earlier != nil && world == quietWorlds && ChangeOf(earlier, counts).More == 0 {
+			break
+		}
+		n, ok := c.count(world)
+		if !ok {
+			return nil
+		}
+		counts = append(counts, n)
+	}
+	return counts
+}
+
+// A Change says how the worlds of a census differ from those of an earlier one.
+type Change struct {
+	// More worlds name more values than they did, and Fewer name fewer.
+	More, Fewer int
+	// Example is the world that has gained the most.
+	Example int
+}
+
+// ChangeOf compares the worlds that two censuses share.
+func ChangeOf(was, now []int) (c Change) {
+	for world := range min(len(was), len(now)) {
+		gain := now[world] - was[world]
+		switch {
+		case gain > 0:
+			c.More++
+		case gain < 0:
+			c.Fewer++
+		}
+		if gain > now[c.Example]-was[c.Example] {
+			c.Example = world
+		}
+	}
+	return c
+}
+
+// IsGrowth reports whether so many worlds have gained values that chance does not explain it. This is the sign test:
+// without a second bug, a world that differs is as likely to have lost values as to have gained some.
+func (c Change) IsGrowth() bool {
+	differing := c.More + c.Fewer
+	chance, exactly := 0.0, math.Pow(0.5, float64(differing))
+	for fewer := range c.Fewer + 1 {
+		chance += exactly
+		exactly *= float64(differing-fewer) / float64(fewer+1)
+	}
+	return chance <= significance
+}

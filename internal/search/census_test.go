@@ -1,0 +1,74 @@
+package search
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/search/pool"
+)
+
+// losing returns worlds that fail an unrelated check, and then lose as many values as a function says for their seed.
+func losing(runs *int, count func(seed uint64) int) pool.Serial {
+	return func(t pool.Task) *pool.Outcome {
+		*runs++
+		return worldsThat(func([]string) []string {
+			messages := []string{"late again"}
+			for i := range count(t.Seed) {
+				messages = append(messages, fmt.Sprint("lost ", i))
+			}
+			return messages
+		})(t)
+	}
+}
+
+func TestCensusCountsTheValuesOfOneCheck(t *testing.T) {
+	runs := 0
+	worlds := losing(&runs, func(seed uint64) int { return int(seed % 3) })
+	counts := TakeCensus(worlds, failing("lost"), nil)
+	if len(counts) != censusWorlds || !slices.Equal(counts[:4], []int{1, 2, 0, 1}) {
+		t.Fatalf("the census is %v", counts)
+	}
+	if want := censusWorlds + 2; runs != want {
+		t.Errorf("it took %d runs; want %d, which is one more for each check", runs, want)
+	}
+	if again := TakeCensus(worlds, failing("lost"), counts); !slices.Equal(again, counts[:quietWorlds]) {
+		t.Errorf("the same worlds are counted again as %v", again)
+	}
+	grown := losing(&runs, func(seed uint64) int { return int(seed%3 + seed%2 + seed/63*5) })
+	change := ChangeOf(counts, TakeCensus(grown, failing("lost"), counts))
+	if want := (Change{More: 33, Example: 62}); change != want {
+		t.Errorf("the change is %+v; want %+v", change, want)
+	}
+	if counts := TakeCensus(pool.Serial(func(pool.Task) *pool.Outcome { return nil }), failing("lost"), nil); counts != nil {
+		t.Errorf("a stopped pool gives %v", counts)
+	}
+}
+
+func TestGrowthIsWhatChanceDoesNotExplain(t *testing.T) {
+	for change, want := range map[Change]bool{
+		{}: false, {More: 9}: false, {More: 10}: true, {Fewer: 30}: false,
+		{More: 44, Fewer: 20}: false, {More: 45, Fewer: 19}: true,
+	} {
+		if change.IsGrowth() != want {
+			t.Errorf("%+v is growth: %t", change, !want)
+		}
+	}
+	const edits = 2000
+	random, alarms := rand.New(rand.NewPCG(1, 2)), 0
+	draw := func() (counts []int) {
+		for range censusWorlds {
+			counts = append(counts, random.IntN(6))
+		}
+		return counts
+	}
+	for range edits {
+		if ChangeOf(draw(), draw()).IsGrowth() {
+			alarms++
+		}
+	}
+	if alarms > 5*significance*edits {
+		t.Errorf("%d of %d edits that only redraw the worlds look like growth", alarms, edits)
+	}
+}
