@@ -23,10 +23,12 @@ type blindSpot struct {
 	entry string
 }
 
-// blindSpots returns what the references of a world leave unchecked, given the verdict on its data.
-func (s *Spec) blindSpots(h History, v Verdict) []Finding {
+// withBlindSpots adds to the verdict on a world's data what its references leave unchecked.
+func (s *Spec) withBlindSpots(h History, v Verdict) Verdict {
+	deciding := v.judge
+	v.judge = nil
 	if !v.DataIsRight() || s.missing != nil {
-		return nil
+		return v
 	}
 	var races []Finding
 	var spots []blindSpot
@@ -34,8 +36,8 @@ func (s *Spec) blindSpots(h History, v Verdict) []Finding {
 		j := s.newJudge(plainHistory(h, call), AfterHours, thorough)
 		races, spots = j.varyingPlaces(j.model.Places())
 		spots = slices.Concat(spots, j.unnoticedDamage(), j.unseenWrites(), j.missingChecks(h))
-	} else if j := s.decidingJudge(h); j != nil {
-		races, spots = j.varyingPlaces(j.furtherPlaces())
+	} else if deciding != nil {
+		races, spots = deciding.varyingPlaces(deciding.furtherPlaces())
 	}
 	if h.LostLogin {
 		spots = append(spots, blindSpot{
@@ -44,7 +46,8 @@ func (s *Spec) blindSpots(h History, v Verdict) []Finding {
 			remedy:     "Log in by HTTP.Send in Connect, with a request that works a second time too.",
 		})
 	}
-	return s.findingsOf(h, races, spots)
+	v.Findings = append(v.Findings, s.findingsOf(h, races, spots)...)
+	return v
 }
 
 // onlyCall returns the call of a world that has had no fault, and only one request apart from its final ones.
@@ -59,20 +62,6 @@ func (s *Spec) onlyCall(h History) (_ Call, ok bool) {
 // plainHistory returns the history of a world that has sent only one call, and then waited.
 func plainHistory(h History, call Call) History {
 	return History{Seed: h.Seed, Scenario: h.Scenario, Began: h.Began, Calls: []Call{call}, Ending: Extended}
-}
-
-// decidingJudge returns the judge that has found the last reading right, or nil.
-func (s *Spec) decidingJudge(h History) *judge {
-	last := h.Readings[len(h.Readings)-1]
-	if s.IsPair() && slices.ContainsFunc(h.Calls, hasFailed) {
-		return nil
-	}
-	for _, e := range []effort{quick, thorough} {
-		if j := s.newJudge(h, last.Stage, e); j.explaining(last.Changes, j.diff) != nil {
-			return j
-		}
-	}
-	return nil
 }
 
 // furtherPlaces returns the places that vary only in the orders of this history. Any other is reported for the request
@@ -124,7 +113,7 @@ func (j *judge) subject() string { return j.subjects(j.history.Scenario)[0] }
 
 // unseenWrites returns the stores that only the request calls, and whose data is not read.
 func (j *judge) unseenWrites() (spots []blindSpot) {
-	if j.IsPair() || j.readsOwnData() {
+	if j.IsPair() || j.isShownByReads() {
 		return nil
 	}
 	with, without := j.allowed[0].usual().script.variations(2), idleScript(j.history.Scenario).variations(2)
@@ -133,6 +122,7 @@ func (j *judge) unseenWrites() (spots []blindSpot) {
 		switch {
 		case j.options.Ignore.Covers(w.Store):
 		case !isIn(with[1]), slices.ContainsFunc(without, isIn): // it may be routine, such as a reconnect
+		case j.isShownByState(w):
 		default:
 			spots = append(spots, blindSpot{
 				difference: plan.Difference{How: plan.Missing, Where: w.Store}, entry: w.Store,
@@ -144,13 +134,26 @@ func (j *judge) unseenWrites() (spots []blindSpot) {
 	return spots
 }
 
-// readsOwnData reports whether the test itself reads what the request stores. It does if State
-// shows an effect, or if only GET requests do.
-func (j *judge) readsOwnData() bool {
-	action := j.inputs()[0].Action
-	if j.profile.changes(action, func(d *state.Delta) bool { return d.Origin == state.Stored && d.Server == "" }) {
+// isShownByState reports whether the test's own function reads the store of a write. A server has to prove that, since
+// the function may show only another one.
+func (j *judge) isShownByState(w UnseenWrite) bool {
+	isOfState := func(d *state.Delta) bool { return d.Origin == state.Stored && d.Server == "" }
+	if !j.profile.changes(j.inputs()[0].Action, isOfState) {
+		return false
+	}
+	if w.IsFile || j.history.Scenario.Job != "" { // no trace shows the moment of such a write
 		return true
 	}
+	return slices.ContainsFunc(j.profile.allTrials(), func(t *trial) bool {
+		_, tracing := t.scripts()
+		tracing.Ending = Tracing
+		return slices.Contains(j.reference(tracing.twin(Twin{Schedule: 1, Slow: true})).Shown, w.Store)
+	})
+}
+
+// isShownByReads reports whether only GET requests show what the request stores.
+func (j *judge) isShownByReads() bool {
+	action := j.inputs()[0].Action
 	isOwnStore := func(d *state.Delta) bool { return d.Origin == state.Stored && !d.Sent }
 	isRead := func(d *state.Delta) bool { return d.Origin == state.Read }
 	isShown := j.profile.changes(action, isRead) || j.profile.best(action).readBack != nil
@@ -198,16 +201,4 @@ func (s *Spec) isHarmlessWithoutEffect(t *trial) bool {
 		s.groupsOf(without.variations(2), AfterMinutes), s.groupsOf(with.variations(2), AfterMinutes)))
 	ignored := effectsOf(model, s.reference(with).Changes[AfterMinutes], s.reference(without).Changes[AfterMinutes])
 	return ignored != nil // the test has said that they don't matter
-}
-
-// hasBackgroundWork reports whether stored data still changes after the response to a write.
-func (j *judge) hasBackgroundWork(t *trial) bool {
-	without, with := t.scripts()
-	done := j.reference(with).Changes[AfterSteps].Only(state.Stored)
-	idle := places(j.model.DiffRows(j.reference(without).Changes[AfterSteps], nil))
-	with.Ending = Immediate
-	early := with.variations(thoroughVariations) // a quick worker may be done in some
-	return slices.ContainsFunc(early, func(script Script) bool {
-		return hasMore(places(j.model.DiffRows(done, j.reference(script).Changes[AfterSteps])), idle)
-	})
 }

@@ -47,9 +47,36 @@ func writingTo(p program, calls func(Script) bool) program {
 			}
 		}
 		if calls(script) {
-			r.Unseen = []UnseenWrite{{"search", "index"}}
+			r.Unseen = []UnseenWrite{{Store: "search", Site: "index"}}
 		}
 	})
+}
+
+// withServers returns a program that writes to a database, a search index and a file. State shows some of them.
+func withServers(shown ...string) program {
+	return adjusted(programOf(buy), func(script Script, r *Reference) {
+		if hasRequest(script) {
+			r.Unseen = []UnseenWrite{{Store: "db"}, {Store: "search"}, {Store: "the files of api", IsFile: true}}
+		}
+		if script.Ending == Tracing {
+			r.Shown = shown
+		}
+	})
+}
+
+const lineWithValueFirst = `lines: id=shop items=["value-1","first"]`
+
+// queueing returns a program whose purchase joins the end of a list, unless its run has some property.
+func queueing(jumps func(Script) bool) program {
+	p := programOf(buy.also(func(s *shop, value string) {
+		line := `lines: id=shop items=["first","` + value + `"]`
+		if jumps(s.script) {
+			line = lineWithValueFirst
+		}
+		s.replace("lines: ", line)
+	}))
+	p.boot = func(s *shop) { s.add(`lines: id=shop items=["first"]`) }
+	return p
 }
 
 func hasRequest(s Script) bool { return inputsOf(s.Steps) != nil }
@@ -230,13 +257,22 @@ var blindRows = []verdictRow{{
 	program: writingTo(programOf(buy), func(s Script) bool { return hasRequest(s) && s.Variation == 0 }),
 	steps:   alone("buy"), responses: got(success200), end: boughtOnce, more: inServer,
 }, {
-	name: "a server that State reads needs no entry",
-	program: adjusted(programOf(buy), func(script Script, r *Reference) {
-		if hasRequest(script) {
-			r.Unseen = []UnseenWrite{{"db", "insert"}}
-		}
-	}),
-	steps: alone("buy"), responses: got(success200), end: boughtOnce, more: withoutFaults,
+	name:    "a server that State shows needs no entry",
+	program: withServers("db", "search"),
+	steps:   alone("buy"), responses: got(success200), end: boughtOnce, more: withoutFaults,
+}, {
+	name:    "a server that State omits is unchecked",
+	program: withServers("db"),
+	steps:   alone("buy"), responses: got(success200), end: boughtOnce, more: withoutFaults, want: unchecked("-search"),
+}, {
+	name:    "a list has to keep the order that all twins have",
+	program: queueing(func(Script) bool { return false }),
+	steps:   alone("buy"), responses: got(success200), end: withRows(boughtOnce, lineWithValueFirst),
+	want: []found{{results.PartialEffect, plan.SawAccepted, "lines.items"}},
+}, {
+	name:    "a list may have any order if a few twins have another one",
+	program: queueing(func(s Script) bool { return s.Twin.Schedule == 20 }),
+	steps:   alone("buy"), responses: got(success200), end: withRows(boughtOnce, lineWithValueFirst),
 }, {
 	name:    "a write without any effect that is compared is unchecked",
 	program: programOf(writing("ping"), buy),

@@ -147,7 +147,7 @@ func isHigherCount(d compare.Difference, column string) bool {
 // onlyAdds reports whether a changed row has lost nothing. Each of its columns has a higher count, or more text. A new
 // time or flag, as in deleted_at, needs such a count beside it.
 func onlyAdds(d compare.Difference) bool {
-	if d.Link != nil || d.Unchanged || d.Later != 0 {
+	if d.IsBehindMasks() {
 		return false
 	}
 	for _, column := range d.Columns {

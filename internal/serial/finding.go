@@ -174,6 +174,8 @@ func describe(d compare.Difference, reference string) string {
 		return fmt.Sprintf("a %s says that it is accepted, but it is refused in %s", table, reference)
 	case d.Unchanged:
 		return fmt.Sprintf("%s%s has kept its old value, but gets a new one in %s", cell, row, reference)
+	case d.Reordered:
+		return fmt.Sprintf("%s%s has its elements in another order than in %s", cell, row, reference)
 	case d.Later != 0:
 		direction := "later"
 		if d.Later < 0 {

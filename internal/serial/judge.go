@@ -14,6 +14,7 @@ type judge struct {
 	profile *profile
 	history History
 	stage   Stage
+	effort  effort
 	// allowed has the orders that the responses allow, perhaps in several variations and at several paces. Forbidden
 	// has the other orders.
 	allowed, forbidden []order
@@ -34,7 +35,7 @@ const (
 const thoroughVariations = 3
 
 func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
-	j := &judge{Spec: s, profile: s.profiled, history: h, stage: at}
+	j := &judge{Spec: s, profile: s.profiled, history: h, stage: at, effort: e}
 	scripts := j.profile.scripts
 	if Skipped(h.Scenario.Steps) > 0 { // jobs may write rows without any request
 		scripts = withScripts(scripts, idleScript(h.Scenario).variations(2))
@@ -184,7 +185,10 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 			return &o
 		}
 	}
-	return j.abandoning(got, diff)
+	if o := j.abandoning(got, diff); o != nil {
+		return o
+	}
+	return j.shuffling(got, diff)
 }
 
 // Agrees reports whether the data of a reading looks like the data of a serial order. It tells a world that it need not
@@ -242,12 +246,12 @@ func (s *Spec) FinalOutcome(h History, index int) (Outcome, []Script) {
 func (s *Spec) judgeReading(h History, r Reading) Verdict {
 	j := s.newJudge(h, r.Stage, quick)
 	if o := j.explaining(r.Changes, j.diffWithResponses); o != nil {
-		return Verdict{Warnings: append(j.warnings(), j.warningsOfAttempts(r.Changes, *o)...)}
+		return Verdict{Warnings: append(j.warnings(), j.warningsOfAttempts(r.Changes, *o)...), judge: j}
 	} else if s.missing != nil {
 		return Verdict{}
 	}
 	j = s.newJudge(h, r.Stage, thorough)
-	v := Verdict{Warnings: j.warnings()}
+	v := Verdict{Warnings: j.warnings(), judge: j}
 	if o := j.explaining(r.Changes, j.diffWithResponses); o != nil {
 		v.Warnings = append(v.Warnings, j.warningsOfAttempts(r.Changes, *o)...)
 		v.Warnings = append(v.Warnings, j.warningsOfPace(r.Changes, *o)...)

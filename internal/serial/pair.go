@@ -139,8 +139,9 @@ func (s *Spec) judgePair(h History) Verdict {
 	// RFC 9110 lets a client repeat these methods, and says that the response may then differ.
 	method, _, _ := strings.Cut(s.Actions[0].Route, " ")
 	isRepeat := s.Pair.Other == "" && (method == "PUT" || method == "DELETE")
-	var v Verdict
-	for _, f := range s.judgeReading(h, h.Readings[0]).Findings {
+	full := s.judgeReading(h, h.Readings[0])
+	v := Verdict{judge: full.judge}
+	for _, f := range full.Findings {
 		if f.Kind != results.OverlappingResponses && !(f.ofResponses && isRepeat) {
 			f.Options = nil // they are about the fields of workload.Serial
 			v.Findings = append(v.Findings, f)

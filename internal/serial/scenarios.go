@@ -120,36 +120,6 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 	return sc
 }
 
-// findWorkers sets the WorkSites and the Polls of a scenario. A job may have work in each round, so a scenario with one
-// gets none.
-func (s *Spec) findWorkers(p *profile, sc *Scenario) {
-	if sc.Job != "" {
-		return
-	}
-	var work, routine []Site
-	for _, t := range p.allTrials() {
-		without, with := t.scripts()
-		for _, script := range without.variations(2) {
-			routine = slices.Concat(routine, s.reference(script).WorkSites, s.reference(script).LateSites)
-		}
-		for _, script := range with.variations(2) {
-			routine = append(routine, s.reference(script).LateSites...)
-		}
-		work = append(work, s.reference(with).WorkSites...)
-	}
-	sc.WorkSites = slices.DeleteFunc(work, func(site Site) bool { return site.IsAmong(routine) })
-	if sc.finalWorks {
-		return
-	}
-	without, with := p.best(sc.Finals[0].Action).scripts()
-	for _, poll := range s.reference(with).LateSites {
-		isOwnWork := func(site Site) bool { return site.Task == poll.Task && site.IsAmong(s.reference(with).WorkSites) }
-		if poll.IsAmong(s.reference(without).LateSites) && slices.ContainsFunc(sc.WorkSites, isOwnWork) {
-			sc.Polls = append(sc.Polls, poll)
-		}
-	}
-}
-
 // chooseFinals picks the final requests by the first listed write of a scenario. So both orders of two requests end
 // alike, and can share their references.
 func (s *Spec) chooseFinals(p *profile, sc *Scenario) {

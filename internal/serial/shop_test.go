@@ -36,7 +36,7 @@ func (d data) tables() state.State {
 				like.Key = []string{column}
 			}
 		}
-		row.Sort()
+		slices.SortStableFunc(row, func(a, b state.Cell) int { return strings.Compare(a.Column, b.Column) })
 		t := all.Table(like)
 		t.Rows = append(t.Rows, row)
 	}

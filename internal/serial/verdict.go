@@ -23,6 +23,9 @@ type Verdict struct {
 	Unfinished *Call
 	// NeedsResults says that the history should get the results of the GET requests, for the sake of the advice.
 	NeedsResults bool
+
+	// judge is the one that has compared the last reading, or nil. [Spec.Judge] does not return it.
+	judge *judge
 }
 
 // DataIsRight reports whether the verdict has no finding, or only findings about responses or about the test itself.
@@ -35,16 +38,15 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 	return ask(s, func(p *profile) Verdict {
 		if s.IsPair() {
 			v := s.judgePair(h)
-			v.Findings = slices.Concat(v.Findings, s.deadlocks(h), s.blindSpots(h, v))
-			return v
+			v.Findings = append(v.Findings, s.deadlocks(h)...)
+			return s.withBlindSpots(h, v)
 		}
 		v := s.judgeReadings(h)
 		s.judgeRetry(h, &v)
 		s.adviseIgnore(h, &v)
 		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h))
 		s.addFacts(h, &v)
-		v.Findings = append(v.Findings, s.blindSpots(h, v)...)
-		return v
+		return s.withBlindSpots(h, v)
 	})
 }
 

@@ -36,6 +36,30 @@ func TestWhichSitesOfAWorkerAreWatched(t *testing.T) {
 	}
 }
 
+func TestWorkerWhoseOnlyCallAlsoDoesTheWork(t *testing.T) {
+	handler, poll := Site{Key: "handler", Task: "server"}, Site{Key: "poll", Task: "worker"}
+	for _, row := range []struct {
+		name  string
+		route route
+		late  []Site // the further calls after the response
+		polls []Site
+	}{
+		{"only the poll can have done it", closeShop, nil, []Site{poll}},
+		{"a consumer has done it", closeShop, []Site{{Key: "work", Task: "consumer"}}, nil},
+		{"nothing is left after the response", setting("reset", 5), nil, nil},
+	} {
+		p := adjusted(programOf(row.route), func(script Script, r *Reference) {
+			r.WorkSites, r.LateSites = []Site{poll}, []Site{poll}
+			if hasRequest(script) {
+				r.EarlySites, r.WorkSites = []Site{handler}, append(r.WorkSites, row.late...)
+			}
+		})
+		if sc := complete(p.spec().Resolve(plan.Scenario{Steps: alone(row.route.Name)})); !slices.Equal(sc.Polls, row.polls) {
+			t.Errorf("%s: the polls are %v; want %v", row.name, sc.Polls, row.polls)
+		}
+	}
+}
+
 func TestRenewalsFollowTheClock(t *testing.T) {
 	const now = time.Hour
 	isTime := func(c state.Cell) bool { return compare.IsTime(c.Value) }

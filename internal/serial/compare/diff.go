@@ -22,8 +22,15 @@ type Difference struct {
 	Unchanged bool
 	// Later is by how much a time is later than wanted, if delays don't explain that. It may be negative.
 	Later time.Duration
+	// Reordered says that a list has the wanted elements in other places.
+	Reordered bool
 	// Link is not nil if the rows agree, but an id in their column leads elsewhere.
 	Link *Link
+}
+
+// IsBehindMasks reports whether the masked rows agree.
+func (d *Difference) IsBehindMasks() bool {
+	return d.Link != nil || d.Unchanged || d.Later != 0 || d.Reordered
 }
 
 // Table returns the table that differs.
@@ -34,7 +41,7 @@ func (m *Model) Diff(got, want state.Changes) []Difference {
 	g, w := m.view(got, want), m.view(want, got)
 	all := append(diffRows(g, w), m.diffMasked(g, w)...)
 	if all == nil {
-		all = diffLinks(g, w)
+		all = append(diffLinks(g, w), m.diffCodes(g, w)...)
 	}
 	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.Table().Origin, b.Table().Origin) })
 	return all

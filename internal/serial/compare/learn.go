@@ -118,6 +118,7 @@ func Learn(o Options, groups []Group) *Model {
 		}
 	}
 	clear(m.masked) // some ids are no longer followed
+	m.learnCopies(groups)
 	return m
 }
 

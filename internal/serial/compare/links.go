@@ -2,6 +2,9 @@ package compare
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -60,36 +63,62 @@ type reference struct {
 
 func (r reference) text() string { return fmt.Sprint(r.from.text(), r.to.text(), r.siblings) }
 
-// references returns the references to other rows that a run has written.
-func (v view) references() (all []reference) {
-	var ids []string
-	byID := make(map[string][]mention)
+func idsOf(r *Row) []state.Cell { return r.ids }
+
+// mentions returns the cells that have each of some words. It takes the words that a function returns for the written
+// rows, and adds the earlier rows that have them.
+func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
+	byWord := make(map[string][]mention)
 	tables := slices.Sorted(maps.Keys(v))
 	for _, table := range tables {
 		for _, row := range v[table].written {
-			for _, id := range row.ids {
-				if byID[id.Value] == nil {
-					ids = append(ids, id.Value)
-				}
-				byID[id.Value] = append(byID[id.Value], mention{row, column{table, id.Column}, false, id.Element()})
+			for _, c := range wordsOf(row) {
+				byWord[c.Value] = append(byWord[c.Value], mention{row, column{table, c.Column}, false, c.Element()})
 			}
 		}
 	}
 	for _, table := range tables {
 		for _, row := range v[table].earlier {
 			for _, c := range row.Raw {
-				if byID[c.Value] != nil {
-					byID[c.Value] = append(byID[c.Value], mention{row, column{table, c.Column}, true, c.Element()})
+				if byWord[c.Value] != nil {
+					byWord[c.Value] = append(byWord[c.Value], mention{row, column{table, c.Column}, true, c.Element()})
 				}
 			}
 		}
 	}
-	for _, id := range ids {
-		if len(byID[id]) > 1 {
-			all = append(all, referencesAmong(byID[id])...)
+	return byWord
+}
+
+// references returns the references to other rows that a run has written, in no order. The hash of a secret counts as
+// that secret, so a client has to get the key whose hash is stored.
+func (v view) references() (all []reference) {
+	byID := v.mentions(idsOf)
+	for _, id := range slices.Sorted(maps.Keys(byID)) {
+		for _, hash := range hashesOf(id) {
+			if byID[id] != nil && byID[hash] != nil {
+				byID[id] = append(byID[id], byID[hash]...)
+				delete(byID, hash)
+			}
+		}
+	}
+	for _, mentions := range byID {
+		if len(mentions) > 1 {
+			all = append(all, referencesAmong(mentions)...)
 		}
 	}
 	return all
+}
+
+// hashesOf returns the usual ways to write the SHA-256 of a secret. It returns none for an id that is too short for one.
+func hashesOf(id string) []string {
+	const shortest = 16
+	if len(id) < shortest {
+		return nil
+	}
+	sum := sha256.Sum256([]byte(id))
+	digits := hex.EncodeToString(sum[:])
+	inBytea := "x" + digits // PostgreSQL begins with \x, and the backslash is no part of a word
+	return []string{digits, inBytea, base64.StdEncoding.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(sum[:])}
 }
 
 func referencesAmong(mentions []mention) (all []reference) {
@@ -129,6 +158,11 @@ func diffLinks(got, want view) (all []Difference) {
 		}
 		all = append(all, Difference{Got: r.from.row, Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
 	}
+	return append(all, missingLinks(missing, got, want)...)
+}
+
+// missingLinks returns the differences for some wanted references that a run lacks.
+func missingLinks(missing []reference, got, want view) (all []Difference) {
 	for _, r := range missing[:min(len(missing), maxPaired)] {
 		rows := got[r.from.column.table].now(want[r.from.column.table])
 		if i := slices.IndexFunc(rows, r.from.row.Same); i >= 0 {

@@ -28,6 +28,7 @@ type Model struct {
 	tables     map[string]state.Table // by their IDs, without rows
 	routine    map[string][]*Row      // the rows that idle runs have in background tables
 	keys       keyedNames
+	copied     map[route]bool // where each run has copied a code
 
 	// masked has the rows of the latest deltas, since a verdict compares each with many others. It is nil until the
 	// rules are learnt.

@@ -26,8 +26,11 @@ type Row struct {
 
 	// texts is the same for rows that agree, and for their elements that agree. The row itself is the element "".
 	texts map[string]string
-	text  string       // is texts[""]
-	ids   []state.Cell // that are masked
+	text  string // is texts[""]
+	// ids and codes are those that the run has written, and that are masked.
+	ids, codes []state.Cell
+	// lists has the order of the values in each column, if the run has found the row; see order.go.
+	lists map[string][]string
 	// kinds is the same for elements that differ only in their digits, in their own elements, and in the values of
 	// nondeterministic columns. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are
 	// of one. It is nil unless the row has such a column.
@@ -156,19 +159,26 @@ func withoutDigits(c rune) rune {
 
 // apply masks each cell by its rule.
 func (r *Row) apply(rules []*rule, start time.Time) {
-	r.Masked, r.ids = nil, nil
+	r.Masked, r.ids, r.codes = nil, nil, nil
+	var compared state.Row
 	for i, c := range r.Raw {
 		if rules[i].level == leftOut {
 			continue
 		}
 		masked, ids := rules[i].mask(r.value(c), start)
 		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
+		compared = append(compared, c)
+		if rules[i].unlinked || !r.isWritten(c) {
+			continue
+		}
 		for _, id := range ids {
-			if !rules[i].unlinked && r.isWritten(c) {
-				r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id, Path: c.Path})
-			}
+			r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id, Path: c.Path})
+		}
+		if rules[i].level == opaque {
+			r.codes = append(r.codes, rules[i].codesIn(c)...)
 		}
 	}
+	r.lists = r.listsOf(r.Masked, compared)
 	r.Masked.Sort()
 	r.texts = textsOf(r.Masked)
 	r.text = r.texts[""]

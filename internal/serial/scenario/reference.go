@@ -43,12 +43,20 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused
 		return ref
 	}
-	unseen, sites := f.watchUnseenWrites(), f.watchSites()
-	f.take(script.Steps)
+	if script.Ending == serial.Tracing {
+		ref.Shown = f.trace(script.Steps[0].Input)
+		return ref
+	}
+	allWrites, stopAll := f.watchWrites()
+	defer stopAll()
+	writes, stop := f.watchWrites()
+	defer stop()
+	work := f.take(script.Steps)
+	ref.EarlySites = writes().Sites
+	time.Sleep(work)
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
-	ref.WorkSites = sites()
-	sites = f.watchSites()
+	ref.WorkSites = writes().Sites
 	switch script.Ending {
 	case serial.Exploring:
 		f.explore()
@@ -63,7 +71,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	default:
 		f.end()
 	}
-	ref.Unseen, ref.LateSites = unseen(), sites()
+	ref.Unseen, ref.LateSites = allWrites().Unseen, writes().Sites
 	ref.Exits = r.inside.ExitsAfterSkips()
 	ref.Unread = r.inside.Unread()
 	ref.Warnings = r.inside.Warnings()
@@ -72,9 +80,8 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	return ref
 }
 
-// take takes some steps, and waits for their work.
-func (f *follower) take(steps []serial.Step) {
-	var work time.Duration // of the previous step
+// take takes some steps, and returns how long the work of the last one may take.
+func (f *follower) take(steps []serial.Step) (work time.Duration) {
 	for i, step := range steps {
 		if step.IsSkip() {
 			time.Sleep(work)
@@ -96,14 +103,14 @@ func (f *follower) take(steps []serial.Step) {
 		f.reference.Responses = append(f.reference.Responses, f.send(client, step.Input, nil))
 		work = f.settle
 	}
-	time.Sleep(max(work, f.settle))
+	return max(work, f.settle)
 }
 
 // end takes the ending that a world has.
 func (f *follower) end() {
 	script, changes := f.script, &f.reference.Changes
 	if script.Ending != serial.Extended {
-		f.take(script.Later)
+		time.Sleep(f.take(script.Later))
 		changes[serial.AfterFinal] = f.readAll()
 		f.passAll(withRounds(fewSkips, script.Steps, 2), brief)
 	}
@@ -162,18 +169,12 @@ func (f *follower) isTrial() bool {
 	return f.script.Ending == serial.Extended && f.script.Twin == serial.Twin{} && !hasSecond
 }
 
-func (f *follower) watchUnseenWrites() func() []serial.UnseenWrite {
+// watchWrites is like that of the world if the script is a trial. Otherwise it notes nothing.
+func (f *follower) watchWrites() (take func() serial.Writes, stop func()) {
 	if !f.isTrial() {
-		return func() []serial.UnseenWrite { return nil }
+		return func() serial.Writes { return serial.Writes{} }, func() {}
 	}
-	return f.inside.WatchUnseenWrites()
-}
-
-func (f *follower) watchSites() func() []serial.Site {
-	if !f.isTrial() {
-		return func() []serial.Site { return nil }
-	}
-	return f.inside.WatchSites()
+	return f.inside.WatchWrites()
 }
 
 // readFirst is readAll for the first reading, which also shows what the GET requests write to caches. Twins have to do

@@ -22,9 +22,10 @@ func (c *check) watch(s suspects, wait func()) suspects {
 		wait()
 		return s
 	}
-	stop := c.inside.WatchSites()
+	take, stop := c.inside.WatchWrites()
+	defer stop()
 	wait()
-	called := stop()
+	called := take().Sites
 	isAlive := func(poll serial.Site) bool {
 		return slices.ContainsFunc(called, func(other serial.Site) bool { return other.Task == poll.Task })
 	}

@@ -19,6 +19,9 @@ const KeyField = "key"
 // Element names the innermost element of a list to which the cell belongs. It is "" for the row itself.
 func (c Cell) Element() string { return innermostElement(c.Path) }
 
+// IsUnderKey reports whether the cell is within a field whose name is data.
+func (c Cell) IsUnderKey() bool { return strings.Contains(c.Path, stepMark+keyStep) }
+
 // Parent returns the element that holds another one, or "" for the row itself.
 func Parent(element string) string {
 	return innermostElement(element[:max(strings.LastIndex(element, stepMark), 0)])

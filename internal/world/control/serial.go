@@ -100,10 +100,8 @@ type Serial interface {
 	Stores() map[string][]Store
 	// Unread returns noun phrases for the other places that may have data.
 	Unread() []string
-	// WatchUnseenWrites returns a function that returns the writes of programs to those places from now on.
-	WatchUnseenWrites() func() []serial.UnseenWrite
-	// WatchSites returns a function that returns the sites from which programs have written since, and ends the watch.
-	WatchSites() func() []serial.Site
+	// WatchWrites notes the writes of programs until stop is called. Take returns those since its last call.
+	WatchWrites() (take func() serial.Writes, stop func())
 	// CallsSinceFault returns how many requests and syncs the programs have made since the first fault began.
 	CallsSinceFault() int
 	// Warnings returns sentences about the calls to outside services that are not compared.

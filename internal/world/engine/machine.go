@@ -3,6 +3,7 @@ package engine
 import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/stack/container"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/hooks"
@@ -63,7 +64,7 @@ func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
 	case w.disks != nil:
 		return *w.disks, true
 	case w.serial.beginningTwin().Slow:
-		o.Latency = disk.Latency{Sync: slowCall}
+		o.Latency = disk.Latency{Sync: serial.SlowCall}
 	case !w.config.ExactTime:
 		o.Latency = usualDisk
 	}

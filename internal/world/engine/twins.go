@@ -10,9 +10,6 @@ import (
 
 // This file sets the references of workload.Serial apart, as their variations and their serial.Twin ask.
 
-// slowCall is how long a message or a sync takes in a slow twin.
-const slowCall = 5 * time.Millisecond
-
 // beginningTwin returns the causes in which a world differs from its variation, from its start on.
 func (s *serialWorld) beginningTwin() serial.Twin {
 	if s.script == nil {

@@ -18,12 +18,29 @@ import (
 // it has read. The lock of the stores guards it.
 type seenCalls struct {
 	callsSinceFault int
-	// sites is nil unless the world watches them. It has them by their keys.
-	sites map[string]serial.Site
-	// unseen is nil unless the world watches the writes to stores that can't be read.
-	unseen map[serial.UnseenWrite]bool
+	// watches are those that have not ended.
+	watches []*callWatch
 	// passesOn has the servers that hand their data to others, as a proxy does, or a broker that has a consumer.
 	passesOn map[string]bool
+}
+
+// A callWatch has the writes of programs since it was last asked.
+type callWatch struct {
+	sites  map[string]serial.Site // by their keys
+	unseen map[serial.UnseenWrite]bool
+}
+
+func (w *callWatch) reset() {
+	w.sites, w.unseen = make(map[string]serial.Site), make(map[serial.UnseenWrite]bool)
+}
+
+// eachWatch calls a function for each watch, under the lock.
+func (s *stores) eachWatch(f func(*callWatch)) {
+	s.locked(func() {
+		for _, w := range s.watches {
+			f(w)
+		}
+	})
 }
 
 // noteCall is called for each call of the world's disks and sockets.
@@ -34,9 +51,9 @@ func (s *stores) noteCall(c *site.Call) {
 	}
 	kernel.Unmarked(0, func() {
 		counts := isWrite && s.w.injector.Count() > 0
-		var watchesSites, watchesUnseen bool
-		s.locked(func() { watchesSites, watchesUnseen = s.sites != nil, s.unseen != nil })
-		if !counts && !watchesSites && !watchesUnseen {
+		isWatched := false
+		s.eachWatch(func(*callWatch) { isWatched = true })
+		if !counts && !isWatched {
 			return
 		}
 		now, _ := kernel.Now()
@@ -49,10 +66,10 @@ func (s *stores) noteCall(c *site.Call) {
 		if counts && isProgram {
 			s.locked(func() { s.callsSinceFault++ })
 		}
-		if watchesSites && isProgram && isWrite && !c.OnlyReads() {
+		if isWatched && isProgram && isWrite && !c.OnlyReads() {
 			s.noteSite(c)
 		}
-		if watchesUnseen {
+		if isWatched {
 			s.noteUnseen(c, caller, isProgram)
 		}
 	})
@@ -60,7 +77,7 @@ func (s *stores) noteCall(c *site.Call) {
 
 func (s *stores) noteSite(c *site.Call) {
 	if _, path := site.Here(c.Kind); path.Key != "" { // otherwise a library calls for reasons of its own
-		s.locked(func() { s.sites[path.Key] = serial.Site{Key: path.Key, Text: path.Text, Task: path.Task} })
+		s.eachWatch(func(w *callWatch) { w.sites[path.Key] = serial.Site{Key: path.Key, Text: path.Text, Task: path.Task} })
 	}
 }
 
@@ -69,9 +86,10 @@ func (s *stores) noteUnseen(c *site.Call, caller *node.Node, isProgram bool) {
 	if c.Conn != nil {
 		peer = s.w.nodes.Named(c.Conn.PeerHost())
 	}
-	note := func(store string) {
+	note := func(store string, isFile bool) {
 		_, path := site.Here(c.Kind)
-		s.locked(func() { s.unseen[serial.UnseenWrite{Store: store, Site: cmp.Or(path.Key, c.Command())}] = true })
+		write := serial.UnseenWrite{Store: store, Site: cmp.Or(path.Key, c.Command()), IsFile: isFile}
+		s.eachWatch(func(w *callWatch) { w.unseen[write] = true })
 	}
 	switch {
 	case !isProgram:
@@ -81,13 +99,13 @@ func (s *stores) noteUnseen(c *site.Call, caller *node.Node, isProgram bool) {
 	case c.Kind == site.Sync:
 		// SQLite also syncs the directory of its journal.
 		if !slices.ContainsFunc(serialControl{s.w}.databases(), func(d *sqlite.Database) bool { return d.Node == caller.Name }) {
-			note(filesOf(caller))
+			note(filesOf(caller), true)
 		}
 	case peer == nil || !s.isUnread(peer):
 	case c.Consumes():
 		s.locked(func() { s.passesOn[peer.Name] = true })
 	case c.Kind == site.Request && !c.OnlyReads():
-		note(peer.Name)
+		note(peer.Name, false)
 	}
 }
 
@@ -107,32 +125,39 @@ func (c serialControl) CallsSinceFault() (calls int) {
 	return calls
 }
 
-func (c serialControl) WatchSites() func() []serial.Site {
-	s := &c.w.stores
-	s.locked(func() { s.sites = make(map[string]serial.Site) })
-	return func() (all []serial.Site) {
+func (c serialControl) WatchWrites() (take func() serial.Writes, stop func()) {
+	s, w := &c.w.stores, new(callWatch)
+	w.reset()
+	s.locked(func() {
+		if s.watches = append(s.watches, w); s.passesOn == nil {
+			s.passesOn = make(map[string]bool)
+		}
+	})
+	take = func() (all serial.Writes) {
 		s.locked(func() {
-			for _, key := range slices.Sorted(maps.Keys(s.sites)) {
-				all = append(all, s.sites[key])
-			}
-			s.sites = nil
+			all = w.list(s.passesOn)
+			w.reset()
 		})
 		return all
 	}
+	stop = func() {
+		s.locked(func() { s.watches = slices.DeleteFunc(s.watches, func(other *callWatch) bool { return other == w }) })
+	}
+	return take, stop
 }
 
-func (c serialControl) WatchUnseenWrites() func() []serial.UnseenWrite {
-	s := &c.w.stores
-	s.locked(func() { s.unseen, s.passesOn = make(map[serial.UnseenWrite]bool), make(map[string]bool) })
-	return func() (all []serial.UnseenWrite) {
-		s.locked(func() {
-			all = slices.DeleteFunc(slices.Collect(maps.Keys(s.unseen)), func(w serial.UnseenWrite) bool {
-				return s.passesOn[w.Store]
-			})
-			slices.SortFunc(all, func(a, b serial.UnseenWrite) int {
-				return cmp.Or(strings.Compare(a.Store, b.Store), strings.Compare(a.Site, b.Site))
-			})
-		})
-		return all
+// list returns the writes in order, apart from those to the servers that pass their data on.
+func (w *callWatch) list(passesOn map[string]bool) (all serial.Writes) {
+	for _, key := range slices.Sorted(maps.Keys(w.sites)) {
+		all.Sites = append(all.Sites, w.sites[key])
 	}
+	for write := range w.unseen {
+		if !passesOn[write.Store] {
+			all.Unseen = append(all.Unseen, write)
+		}
+	}
+	slices.SortFunc(all.Unseen, func(a, b serial.UnseenWrite) int {
+		return cmp.Or(strings.Compare(a.Store, b.Store), strings.Compare(a.Site, b.Site))
+	})
+	return all
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/stack/container"
 	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
@@ -160,7 +161,7 @@ func (w *World) begin() {
 			config.Link = localNetwork
 		}
 		if w.serial.beginningTwin().Slow {
-			config.Link = simnet.Link{Latency: simnet.Constant(slowCall)}
+			config.Link = simnet.Link{Latency: simnet.Constant(serial.SlowCall)}
 		}
 		network, err := simnet.New(config)
 		if err != nil {

@@ -204,3 +204,36 @@ func TestWriteThatNobodyReads(t *testing.T) {
 	logIn := func(ctx context.Context, c *workload.HTTP) error { return c.Send(ctx, "POST /login password=a") }
 	testNotes(t, `^unchecked write: POST /notes leads to a write to db`, false, logIn, "POST /notes?$value", "POST /login")
 }
+
+func TestStateThatOmitsAServer(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	for expect, showsPoints := range map[string]bool{"": true, `^unchecked write: .* a write to points`: false} {
+		sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
+			db, points := new(database), new(database)
+			w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+			w.Node("points", func(context.Context, *sim.Node) error {
+				return http.ListenAndServe(":80", points)
+			}).MarkExternal()
+			points.transactions = append(points.transactions, func(d *data) { d.Stock = 1 })
+			w.Node("api", func(context.Context, *sim.Node) error {
+				return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+					post("http://points/", "Transaction", "0")
+					db.retry(func(d *data) { d.place(r.URL.RawQuery) })
+				}))
+			})
+			state := func(ctx context.Context, c *workload.HTTP) (any, error) {
+				orders, _ := db.state(ctx, c)
+				if !showsPoints {
+					return orders, nil
+				}
+				earned, _ := points.state(ctx, c)
+				return []json.RawMessage{orders.([]byte), earned.([]byte)}, nil
+			}
+			w.Accept("partial effect", "the two servers share no transaction")
+			workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+				workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, State: state, Storm: onlyKills})
+		})
+	}
+}

@@ -1,0 +1,67 @@
+package compare
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// withCodes returns the changes of a run, in whose text $1 and $2 are two numbers of four digits.
+func withCodes(run int, text string) state.Changes {
+	return inRun(run, strings.NewReplacer("$1", fmt.Sprint(1000+7*run), "$2", fmt.Sprint(5000+13*run)).Replace(text))
+}
+
+func parcels(ofMug, ofPot string) string {
+	return `{"orders": [{"sku": "mug", "code": $1}, {"sku": "pot", "code": $2}],
+		"parcels": [{"sku": "mug", "text": "code ` + ofMug + `"}, {"sku": "pot", "text": "code ` + ofPot + `"}]}`
+}
+
+func TestCodeStaysWhereTheReferencesCopyIt(t *testing.T) {
+	right := parcels("$1", "$2")
+	run := func(number int, text string) []state.Changes { return []state.Changes{withCodes(number, text)} }
+	copied := Group{Runs: run(0, right), Twins: run(1, right)}
+	for _, c := range []struct {
+		name  string
+		group Group
+		got   string
+		want  string
+	}{
+		{"other codes", copied, right, ""},
+		{"two rows draw one code", copied, strings.ReplaceAll(right, "$2", "$1"), ""},
+		{"the copies are mixed up", copied, parcels("$2", "$1"), "link parcels.text"},
+		{"a copy is drawn anew", copied, parcels("$1", "9876"), "link parcels.text"},
+		{"only one reference has the same value twice", Group{Runs: run(0, right), Twins: run(1, parcels("321", "654"))},
+			parcels("$2", "$1"), ""},
+		{"the values are not random", Group{Runs: append(run(0, right), run(1, right)...), Twins: run(0, right)},
+			parcels("$2", "$1"), ""},
+	} {
+		m := Learn(Options{Start: start}, []Group{c.group})
+		if got := summary(m.Diff(withCodes(2, c.got), withCodes(0, right))); got != c.want {
+			t.Errorf("%s: the difference is %q; want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestHashLeadsToItsSecret(t *testing.T) {
+	for name, write := range map[string]func([]byte) string{
+		"hexadecimal": func(sum []byte) string { return fmt.Sprintf("%x", sum) },
+		"bytea":       func(sum []byte) string { return fmt.Sprintf(`\x%x`, sum) },
+		"Base64":      base64.StdEncoding.EncodeToString,
+		"for URLs":    base64.RawURLEncoding.EncodeToString,
+	} {
+		keys := func(told, hashed int) state.Changes {
+			key := func(number int) string { return fmt.Sprintf("sk_%x", sha256.Sum224([]byte{byte(number)})) }
+			sum := sha256.Sum256([]byte(key(hashed)))
+			return inRun(0, fmt.Sprintf(`{"keys": [{"hash": %q}], "mail": [{"key": %q}]}`, write(sum[:]), key(told)))
+		}
+		m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{keys(0, 0)}, Twins: []state.Changes{keys(1, 1)}}})
+		right, wrong := summary(m.Diff(keys(2, 2), keys(0, 0))), summary(m.Diff(keys(2, 3), keys(0, 0)))
+		if right != "" || wrong != "link mail.key" {
+			t.Errorf("%s: the right key has the difference %q, and another one %q", name, right, wrong)
+		}
+	}
+}
