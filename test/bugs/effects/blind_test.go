@@ -219,7 +219,9 @@ func TestStateThatOmitsAServer(t *testing.T) {
 			points.transactions = append(points.transactions, func(d *data) { d.Stock = 1 })
 			w.Node("api", func(context.Context, *sim.Node) error {
 				return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-					post("http://points/", "Transaction", "0")
+					for post("http://points/", "Transaction", "0") != nil {
+						time.Sleep(time.Second)
+					}
 					db.retry(func(d *data) { d.place(r.URL.RawQuery) })
 				}))
 			})
@@ -231,9 +233,9 @@ func TestStateThatOmitsAServer(t *testing.T) {
 				earned, _ := points.state(ctx, c)
 				return []json.RawMessage{orders.([]byte), earned.([]byte)}, nil
 			}
-			w.Accept("partial effect", "the two servers share no transaction")
+			resets := sim.Storm{Kinds: []string{"reset-conns"}} // a kill would leave the request half done
 			workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
-				workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, State: state, Storm: onlyKills})
+				workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, State: state, Storm: resets})
 		})
 	}
 }
