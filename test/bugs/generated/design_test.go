@@ -25,6 +25,7 @@ type design struct {
 	samples  sampleKind
 
 	variations
+	login loginDesign
 
 	queue queueDesign
 	job   jobDesign
@@ -98,9 +99,13 @@ func generate(seed uint64) (*design, flaw) {
 		if isVaried {
 			d.vary(random)
 		}
-		if f.fits(d) && d.isAffordable() {
-			return d, f
+		if !f.fits(d) || !d.isAffordable() {
+			continue
 		}
+		if isVaried {
+			d.login = drawLogin(random) // any login fits any flaw
+		}
+		return d, f
 	}
 }
 
@@ -171,6 +176,7 @@ func (d *design) String() string {
 	addIf(d.layout != flatLists, "%s", d.layout)
 	addIf(d.response != idInField, "%s", d.response)
 	addIf(d.hasLines, "lines")
+	addIf(d.login.carrier != noLogin, "%v", d.login)
 	addIf(!d.start.IsZero(), "start in %d", d.start.Year())
 	addIf(d.hasQueue(), "outbox with %s polled every %v by %d", d.queue.kind, d.queue.period, d.queue.replicas)
 	addIf(d.queue.kind == leaseQueue, "lease of %v", d.queue.lease)

@@ -62,7 +62,10 @@ func (s *service) serve(context.Context, *sim.Node) error {
 	for _, w := range s.writes {
 		mux.Handle("POST /"+w.table, s.handler(w))
 	}
-	return http.ListenAndServe(":80", mux)
+	if s.login.carrier == noLogin {
+		return http.ListenAndServe(":80", mux)
+	}
+	return http.ListenAndServe(":80", s.behindLogin(mux))
 }
 
 func (s *service) handler(w *write) http.HandlerFunc {

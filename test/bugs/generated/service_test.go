@@ -32,7 +32,7 @@ func (d *design) world(planted flaw) func(*sim.World) {
 			serial.State = nil
 		}
 		s.startNodes(w)
-		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP}, serial)
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: d.login.connect}, serial)
 	}
 }
 

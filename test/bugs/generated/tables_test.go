@@ -24,6 +24,7 @@ type tables struct {
 	receipts   []*document
 	invoices   []*document
 	sessions   []*session
+	logins     []*login
 	heartbeats []*heartbeat
 }
 
@@ -74,6 +75,14 @@ type document struct {
 	IssuedAt *timestamp `json:"issued_at"`
 }
 
+// A login is a session of the test's client, if the service keeps its sessions in the database.
+type login struct {
+	ID      id     `json:"id"`
+	Account id     `json:"account_id"`
+	Token   string `json:"token"`
+}
+
+// A session is a sample row that belongs to no client. The cleanup job deletes it when it has expired.
 type session struct {
 	ID        id         `json:"id"`
 	ExpiresAt *timestamp `json:"expires_at"`
@@ -189,6 +198,9 @@ func (t *tables) MarshalJSON() ([]byte, error) {
 	}
 	for _, w := range t.design.writes {
 		all[w.table] = rows(t.records[w.table])
+	}
+	if t.design.login.storage == inDatabase {
+		all["logins"] = rows(t.logins)
 	}
 	if t.design.queue.kind == cursorQueue {
 		all["cursors"] = []map[string]any{{"consumer": "receipts", "position": t.cursor}}
