@@ -2,6 +2,7 @@ package generated
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -14,6 +15,8 @@ import (
 type mirror struct {
 	// written has for each key the command that has given it its value.
 	written map[string][]string
+	// source is the JSON of the tables when they were last copied.
+	source []byte
 }
 
 // commandsOf returns a command that writes each key. A table whose rows have no ids is one list.
@@ -47,6 +50,11 @@ func commandsOf(t *tables) map[string][]string {
 
 // update replaces the keys that have changed, in one transaction. It returns only when Redis has confirmed that.
 func (m *mirror) update(t *tables) {
+	source, _ := t.MarshalJSON() // the tables are plain data
+	if bytes.Equal(source, m.source) {
+		return // most transactions are polls that change nothing
+	}
+	m.source = source
 	wanted := commandsOf(t)
 	var commands [][]string
 	for _, key := range slices.Sorted(maps.Keys(m.written)) {
