@@ -6,8 +6,10 @@
 //
 // The seeds from 100,000 on also vary how a service shows its data: in nested JSON, under ids as keys, or in Redis, with
 // short ids or ids of letters only, and in several forms of responses. They have two more flaws, which only put values
-// into the wrong places. Two thirds of them have a login, with a bearer token or a cookie. Its sessions are signed, or
-// are kept in the database, or in the server's memory, where a restart ends them.
+// into the wrong places.
+//
+// Two thirds of those services have a login, with a bearer token or a cookie. The sessions are
+// signed, or are kept in the database, or in the server's memory, where a restart ends them.
 //
 // By default the test runs a fixed sample of seeds. This command runs the 100 seeds from 1000 on, and prints a line
 // for each:

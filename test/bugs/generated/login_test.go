@@ -17,7 +17,7 @@ import (
 type loginDesign struct {
 	carrier tokenCarrier
 	storage sessionStorage
-	// redirects says that a client without a session is sent to the login page. Otherwise it gets 401.
+	// redirects says that a client without a session is sent to the login, instead of getting 401.
 	redirects bool
 }
 
@@ -75,7 +75,7 @@ func (l loginDesign) connect(ctx context.Context, n *sim.Node, server string) (*
 	return c, err
 }
 
-// behindLogin returns a handler that serves the login, and passes on only the requests that have a session.
+// behindLogin returns a handler that serves the login, and passes on the requests with a session.
 func (s *service) behindLogin(routes http.Handler) http.Handler {
 	sessions := s.newSessionStore()
 	mux := http.NewServeMux()

@@ -52,7 +52,7 @@ func (m *memorySessions) isValid(token string) (bool, error) {
 	return ok, nil
 }
 
-// databaseSessions are the rows of the table logins. Checking one is a call that a fault may interrupt.
+// databaseSessions are the rows of the table logins. A fault may interrupt the check of one.
 type databaseSessions struct{ db *database }
 
 func (d databaseSessions) begin() (string, error) {
@@ -68,7 +68,7 @@ func (d databaseSessions) isValid(token string) (bool, error) {
 	})
 }
 
-// signedSessions are stored nowhere. A token has the user, the time of the login, and a signature of both.
+// signedSessions are stored nowhere. A token has the user, the time and a signature of both.
 type signedSessions struct{}
 
 func (signedSessions) begin() (string, error) {

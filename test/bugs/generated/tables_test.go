@@ -82,7 +82,7 @@ type login struct {
 	Token   string `json:"token"`
 }
 
-// A session is a sample row that belongs to no client. The cleanup job deletes it when it has expired.
+// A session is a sample row of no client. The cleanup job deletes it when it has expired.
 type session struct {
 	ID        id         `json:"id"`
 	ExpiresAt *timestamp `json:"expires_at"`
