@@ -110,3 +110,38 @@ func TestCleanupThatARequestHasOvertaken(t *testing.T) {
 		}
 	}
 }
+
+func TestCleanupBeforeTheFirstReading(t *testing.T) {
+	const cleanupAfter = 3 * time.Minute
+	references := func(script Script) *Reference {
+		r := outboxReferences(AfterFinal)(script)
+		if script.ReadAfter >= cleanupAfter {
+			r.Changes[AfterSteps] = r.Changes[AfterMinutes]
+		}
+		return r
+	}
+	for name, c := range map[string]struct {
+		readAfter time.Duration
+		earliest  state.Changes
+		fails     bool
+	}{
+		"the message is gone after the cleanup":    {cleanupAfter, outboxChanges(1), false},
+		"the message is gone before the cleanup":   {cleanupAfter - time.Second, outboxChanges(1), true},
+		"the cleanup has kept the earlier message": {cleanupAfter, outboxChanges(1, doneMessage), true},
+	} {
+		s := New(Workload{Actions: []Action{{Name: "join", Route: "join"}}}, epoch, references)
+		sc, _ := s.Resolve(plan.Scenario{Steps: []plan.Step{{Request: "join"}}})
+		v, _ := s.Judge(History{
+			Scenario: sc, Began: epoch, Ending: Extended, Earliest: c.earliest, EarliestAt: epoch.Add(c.readAfter),
+			Calls: []Call{{Input: sc.Steps[0].Input, Response: Response{Outcome: Accepted}}},
+			Readings: []Reading{
+				{Stage: AfterMinutes, Changes: outboxChanges(1)},
+				{Stage: AfterMinutes, Changes: outboxChanges(1)},
+				{Stage: AfterHours, Changes: outboxChanges(1)},
+			},
+		})
+		if c.fails != (v.Findings != nil) {
+			t.Errorf("if %s, the findings are %v", name, v.Findings)
+		}
+	}
+}

@@ -7,11 +7,12 @@
 //
 //   - profile.go finds out what each action does alone, and prepared.go in which state it does more. jobs.go finds
 //     the scheduled work that follows it.
-//   - scenarios.go lists the scenarios that are worth a sweep.
+//   - scenarios.go lists the scenarios that are worth a sweep, and workers.go the calls that show a stuck worker.
 //   - orders.go lists the serial orders of a history, and judge.go compares one reading with them.
 //   - exemptions.go has each reason for which a reading may pass although no usual order explains it.
 //     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks or caches.
-//   - verdict.go combines the readings of a history. burst.go judges a burst, and deadlock.go an error in a race.
+//   - verdict.go combines the readings of a history, and aging.go allows for what time does to them. burst.go judges
+//     a burst, and deadlock.go an error in a race.
 //   - blindspots.go reports what a test would not notice. varying.go finds out why references differ, and damage.go
 //     tries the judge on damaged ones.
 //   - classify.go names the kind of a difference, finding.go puts it into words, and anomalies.go into data.

@@ -14,8 +14,8 @@ import (
 )
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual
-// pace explains it. Three more have files of their own: an error with the status 200
-// (responses.go), the attempts of a job queue (bookkeeping.go), and leases and caches (leases.go).
+// pace explains it. Four more have files of their own: an error with the status 200 (responses.go),
+// the attempts of a job queue (bookkeeping.go), leases and caches (leases.go), and age (aging.go).
 // For each exemption, there is a similar bug that must still fail, in package test/bugs/effects or
 // in aging_test.go.
 
@@ -167,36 +167,4 @@ func (s *Spec) checkPauses(p *profile) {
 			}
 		}
 	}
-}
-
-// withoutAging leaves out the changes to earlier rows that time also brings without any request, as when a session
-// expires. A world that faults have delayed may get there before its reference does. The last reading still compares them.
-func (s *Spec) withoutAging(h History, findings []Finding) []Finding {
-	if !slices.ContainsFunc(marksIn(findings), mark.mayBeAging) {
-		return findings
-	}
-	var aging []mark
-	idle := s.reference(idleScript(h.Scenario)).Changes[AfterHours]
-	for _, d := range s.newJudge(h, AfterHours, quick).model.Diff(idle, nil) {
-		aging = append(aging, marksOf(d)...)
-	}
-	return withoutMarks(findings, func(m mark) bool {
-		withoutRequests := mark{table: m.table, column: m.column, missing: m.missing, unasked: true}
-		return m.mayBeAging() && slices.Contains(aging, withoutRequests)
-	})
-}
-
-// withoutLateCleanup is like [Spec.withoutAging], for rows that the references lose within minutes too. A job that is
-// held up while a request overtakes it may delete that request's row a round early. So if the earlier rows of a table
-// are gone in such a world, its new rows may be gone as well.
-func (s *Spec) withoutLateCleanup(h History, findings []Finding) []Finding {
-	left := s.withoutAging(h, findings)
-	if h.Scenario.Job == "" || !s.hasRace(h.Scenario, false) {
-		return left
-	}
-	aged := slices.DeleteFunc(marksIn(findings), func(m mark) bool { return slices.Contains(marksIn(left), m) })
-	return withoutMarks(left, func(m mark) bool {
-		isCleaned := func(earlier mark) bool { return earlier.table == m.table && earlier.missing }
-		return m.missing && slices.ContainsFunc(aged, isCleaned)
-	})
 }

@@ -18,6 +18,8 @@ type History struct {
 	Readings []Reading
 	// Earliest has the first reading after the steps, from before the time for recovery. It may be nil.
 	Earliest state.Changes
+	// EarliestAt is when Earliest was read.
+	EarliestAt time.Time
 	// Faults counts all that have begun. Work has an entry for each time that the stores were read.
 	Faults int
 	Work   []Work

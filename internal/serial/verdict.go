@@ -125,32 +125,6 @@ func (s *Spec) follow(h History, readings []Reading) (c course) {
 	return c
 }
 
-// deletedEarly returns the verdict on the first reading if all that was wrong there is in rows that live for only a few
-// minutes, such as one-time codes. The references have lost such rows by the stage of the later readings.
-func (s *Spec) deletedEarly(h History) Verdict {
-	if h.Ending != Extended || h.Readings[0].Err != nil || h.Readings[1].Err != nil {
-		return Verdict{}
-	}
-	first, second := h.Readings[0], h.Readings[1]
-	if !s.judgeReading(h, second).DataIsRight() { // the references still have those rows
-		return Verdict{}
-	}
-	first.Stage, second.Stage = AfterSteps, AfterSteps
-	v, later := s.judgeReading(h, first), marksIn(s.judgeReading(h, second).Findings)
-	v.Findings = s.withoutLateCleanup(h, v.Findings)
-	// A row that was there at first has only expired while the world recovered from something else.
-	if h.Earliest != nil {
-		atFirst := marksIn(s.judgeReading(h, Reading{Stage: AfterSteps, Changes: h.Earliest}).Findings)
-		v.Findings = withoutMarks(v.Findings, func(m mark) bool { return m.missing && !slices.Contains(atFirst, m) })
-	}
-	for _, m := range marksIn(v.Findings) {
-		if m.undeleted || !m.isDeletedIn(later) {
-			return Verdict{}
-		}
-	}
-	return v
-}
-
 func marksIn(findings []Finding) (marks []mark) {
 	for _, f := range findings {
 		marks = append(marks, f.marks...)

@@ -69,6 +69,7 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 	c.noteWork()
 	if c.history.Earliest == nil {
 		c.history.Earliest = slices.Clone(c.latest.Changes)
+		c.history.EarliestAt = c.latest.At
 	}
 	holds := func() bool {
 		return ask(c.run, func(s *serial.Spec) (bool, []serial.Script) { return isRight(s, c.history, c.latest) })

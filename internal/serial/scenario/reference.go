@@ -54,6 +54,9 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	work := f.take(script.Steps)
 	ref.EarlySites = writes().Sites
 	time.Sleep(work)
+	if script.ReadAfter > 0 {
+		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
+	}
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
 	ref.WorkSites = writes().Sites
