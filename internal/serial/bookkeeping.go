@@ -42,6 +42,9 @@ func (j *judge) compareAttempts(got, want state.Changes) (all []compare.Differen
 				columns = append(columns, ignoreEntries(own)...)
 			}
 		}
+		if columns == nil {
+			break
+		}
 		all = j.model.WithIgnore(slices.Concat(j.model.Ignore, columns)).Diff(got, want)
 	}
 	return all, distinct(columns)

@@ -37,7 +37,7 @@ const pathColumn = "(path)"
 // learnKeys finds the names that are data, and returns the groups with those names as values.
 func (m *Model) learnKeys(groups []Group) []Group {
 	const maxDepth = 4 // of names that are data within others
-	m.keys = make(keyedNames)
+	m.keys, m.keyed = make(keyedNames), make(map[[2]*state.Delta]*state.Delta)
 	for range maxDepth {
 		found := m.findKeys(groups)
 		if len(found) == len(m.keys) {
@@ -124,17 +124,40 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 	if len(m.keys) == 0 {
 		return run
 	}
-	byID := make(map[string]*state.Delta)
+	indexes := make(map[string]int) // by the IDs of tables
 	for _, d := range run {
-		d = withKeys(d, m.keys.isKey)
-		if same := byID[d.ID()]; same != nil {
-			same.Changes, same.Rows = append(same.Changes, d.Changes...), append(same.Rows, d.Rows...)
+		alone := m.addKeyed(nil, d)
+		if i, isKnown := indexes[alone.ID()]; isKnown {
+			all[i] = m.addKeyed(all[i], d)
 		} else {
-			byID[d.ID()] = d
-			all = append(all, d)
+			indexes[alone.ID()] = len(all)
+			all = append(all, alone)
 		}
 	}
 	return all
+}
+
+// addKeyed returns the rows of a table that has its keys already, which may be nil, together with those of a delta. It
+// returns the same delta each time, so that its rows are masked only once.
+func (m *Model) addKeyed(table, d *state.Delta) *state.Delta {
+	const maxKept = 4 * maxMasked
+	parts := [2]*state.Delta{table, d}
+	if sum := m.keyed[parts]; sum != nil {
+		return sum
+	}
+	sum := withKeys(d, m.keys.isKey)
+	if table != nil {
+		both := *table
+		both.Changes, both.Rows = slices.Concat(table.Changes, sum.Changes), slices.Concat(table.Rows, sum.Rows)
+		sum = &both
+	}
+	if len(m.keyed) == maxKept {
+		clear(m.keyed)
+	}
+	if d.Origin != state.Response { // responses get a new delta each time
+		m.keyed[parts] = sum
+	}
+	return sum
 }
 
 // RowWithKeys is like [Model.WithKeys] for one row of a table.

@@ -33,6 +33,8 @@ type Model struct {
 	// masked has the rows of the latest deltas, since a verdict compares each with many others. It is nil until the
 	// rules are learnt.
 	masked map[*state.Delta]rows
+	// keyed has the latest results of addKeyed.
+	keyed map[[2]*state.Delta]*state.Delta
 }
 
 // WithIgnore returns a model that ignores other entries.
