@@ -261,6 +261,8 @@ func TestPlainGoTestPassesThrough(t *testing.T) {
 		{"data race", []string{"-race", "-run=^TestDataRace$"}, 1, []string{"WARNING: DATA RACE",
 			"TestDataRace.func1.1()", "TestDataRace failed at seed 0x",
 			"data race: the read at planted/planted_test.go:", "-race -run '^TestDataRace$' -sim.replay="}, nil},
+		{"data race during a hold", []string{"-race", "-run=^TestDataRaceDuringAHold$"}, 1,
+			[]string{"data race: the read at planted/hold_test.go:"}, nil},
 		{"tags", []string{"-tags=planted", "-run=^TestTagged$"}, 1, []string{"built with the tag"}, nil},
 		{"no tags", []string{"-run=^TestTagged$"}, 0, []string{"ok  \t"}, nil},
 		{"timeout", []string{"-timeout=1ns", "-run=^TestPass$"}, 1, []string{"panic: test timed out after 1ns"}, nil},

@@ -3,6 +3,7 @@ package toolchain
 import (
 	"go/scanner"
 	"go/token"
+	"regexp"
 	"slices"
 )
 
@@ -110,4 +111,20 @@ func receiverType(receiver []term) (name string) {
 		return "*" + name
 	}
 	return name
+}
+
+// textDirective matches the first line of a function in assembly, as in "TEXT racecalladdr<>(SB),
+// NOSPLIT, $0-0".
+var textDirective = regexp.MustCompile(`(?m)^TEXT\s+([^(\s]+)\(SB\).*$`)
+
+// readAssembly is readDeclarations for assembly, in which a function ends where the next one
+// begins.
+func readAssembly(source []byte) declarations {
+	all, end := make(declarations), len(source)
+	for _, at := range slices.Backward(textDirective.FindAllSubmatchIndex(source, -1)) {
+		name := string(source[at[2]:at[3]])
+		all[name] = append(all[name], span{at[1], end})
+		end = at[0]
+	}
+	return all
 }

@@ -28,7 +28,7 @@ const (
 // numbers stay those of the user's own GOROOT.
 type edit struct {
 	file   string // below GOROOT/src
-	decl   string // function, "(*T).method" or struct type
+	decl   string // function, "(*T).method" or struct type; in assembly, the symbol after TEXT
 	op     op
 	anchor string // for before, after and replace
 	text   string
@@ -84,7 +84,11 @@ func (e *MovedError) Unwrap() []error {
 // apply returns source, the contents of file, with its edits made. If places have moved, the
 // error is a MovedError that holds all of them.
 func apply(release, file string, source []byte, edits []edit) ([]byte, error) {
-	declared := readDeclarations(source)
+	read := readDeclarations
+	if strings.HasSuffix(file, ".s") {
+		read = readAssembly
+	}
+	declared := read(source)
 	type change struct {
 		start, end int
 		text       string

@@ -184,3 +184,12 @@ func TestInsertsAreFreed(t *testing.T) {
 		}
 	}
 }
+
+func TestApplyToAssembly(t *testing.T) {
+	const source = "TEXT\tf<>(SB), $0\n\tRET\nTEXT g<>(SB), $0\n\tRET\nTEXT ·h(SB), $0\n\tRET\n"
+	const want = "TEXT\tf<>(SB), $0\n\tRET\nTEXT g<>(SB), $0\n\tNOP; RET\nTEXT ·h(SB), $0\n\tRET\n"
+	got, err := apply("go1.27", "p.s", []byte(source), []edit{{decl: "g<>", op: before, anchor: "RET", text: "NOP; "}})
+	if err != nil || string(got) != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}

@@ -170,6 +170,12 @@ var edits = slices.Concat([]edit{
 	{file: "sync/once.go", decl: "(*Once).doSlow", op: replace, anchor: "o.m.Lock()", text: "o.simLock()"},
 	{file: "sync/once.go", decl: "(*Once).doSlow", op: replace, anchor: "o.m.Unlock()", text: "o.simUnlock()"},
 
+	// Each read and write reaches the race detector through this function. See simRaceHide.
+	{file: "runtime/race_amd64.s", decl: "racecalladdr<>", op: before, anchor: "MOVQ\tg_racectx(R14)",
+		text: "CMPB (g_sim+simG_unwatched)(R14), $0; JNE ret; "},
+	{file: "runtime/race_arm64.s", decl: "racecalladdr<>", op: before, anchor: "MOVD\tg_racectx(g)",
+		text: "MOVBU (g_sim+simG_unwatched)(g), R10; CBNZ R10, ret; "},
+
 	// What goes through a channel is progress.
 	{file: "runtime/chan.go", decl: "send", op: atEntry, text: "simWorks()"},
 	{file: "runtime/chan.go", decl: "recv", op: atEntry, text: "simWorks()"},

@@ -58,7 +58,8 @@ type Observer struct {
 	busy      int          // scheduling points during the current hold, since time last moved
 }
 
-// Hooks are called by the goroutines of a program, as if inside [Unmarked]. Each may be nil.
+// Hooks are called by the goroutines of a program, as if inside [Unmarked]. Each may be nil. The
+// race detector sees nothing of what they do, so their locks hide no race of the program.
 type Hooks struct {
 	// Point is called at each scheduling point that the program's own code has led to. It returns for
 	// how long the goroutine may be held there, or 0. That needs [Observer.AllowHolds]. If it asks

@@ -85,12 +85,13 @@ func (w *simWorld) visit(gp *g, call func(simVisit)) {
 		now: gp.bubble.now, lost: w.work.lost, rand: simMix(s.rand ^ uint64(s.points)*simGolden),
 		goroutine: s.num, group: s.group, how: s.how, holding: w.work.holds(),
 	}
-	what, ignore := s.what, gp.raceignore
-	gp.raceignore = 0 // inside package sync, the race detector would not see the observer's locks
+	what := s.what
+	simRaceHide(gp)
 	rand, key := simBeginAside()
 	call(v)
 	simEndAside(rand, key)
-	s.what, s.how, gp.raceignore = what, v.how, ignore
+	simRaceShow(gp)
+	s.what, s.how = what, v.how
 }
 
 // observePoint asks the observer at a scheduling point, and reports whether gp was held there. One

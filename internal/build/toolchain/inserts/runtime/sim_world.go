@@ -175,6 +175,7 @@ type simG struct {
 	workedBefore  bool  // g.simWorked when the stretch without marks began
 	isTest        bool  // see simBeginsTest
 	inFile        uint8 // see poll_simEnter
+	unwatched     uint8 // above 0, the race detector is told of none of its accesses; see simRaceHide
 	callFrom      int32 // see simBeginCall
 	loop          *simLoop
 	how           uint32 // what it is about to do, to what; see simPointAt
