@@ -134,15 +134,15 @@ func Writes(routes ...string) Option {
 }
 
 // Adds says that each PUT request of some routes adds to a collection, so a later one does not make up for its loss.
-// A repeat still counts once.
+// A repeat counts once, and their order does not count.
 func Adds(routes ...string) Option {
 	return routesOption("Adds", routes, func(all []provider.Route) provider.Rules {
 		return provider.Rules{Adds: all}
 	})
 }
 
-// Replaces says that each PUT request of some routes replaces all that its URL has, although it looks as if it added to
-// a collection. So only the last one counts.
+// Replaces says that each PUT request of some routes replaces all that its URL has, so only the
+// last one counts. That is the default only for a path that ends in an id.
 func Replaces(routes ...string) Option {
 	return routesOption("Replaces", routes, func(all []provider.Route) provider.Rules {
 		return provider.Rules{Replaces: all}

@@ -76,6 +76,12 @@ type APIUsage struct {
 	IsCalled bool
 	// AssumedReads are the routes whose requests only a convention has kept out of the comparison.
 	AssumedReads []string
+	// AssumedReplacements are the routes of which only the last request for a URL was compared,
+	// although an earlier one differed and the test has not said that it is replaced.
+	AssumedReplacements []string
+	// UndeclaredUpdates are the routes of PUT or DELETE requests that may either replace the
+	// earlier ones or add to them.
+	UndeclaredUpdates []string
 	// EmptyResponses are the routes for which it has had neither a sample nor a handler.
 	EmptyResponses []string
 	// LoginURL is one that only a login provider would serve, or "".

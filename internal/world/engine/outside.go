@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/internal/world/kernel"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 // This file has what a world knows of the services that somebody else runs. Package services has their fakes.
@@ -67,8 +69,42 @@ func (c serialControl) Warnings() (all []string) {
 			all = append(all, route+" is not compared where it looks like a read; "+
 				"if it has an effect, give its fake the option services.Writes")
 		}
+		for _, route := range usage.AssumedReplacements {
+			all = append(all, fmt.Sprintf("of the requests %s, only the last for each URL is compared; if each adds "+
+				"to the others, give the fake services.Adds(%q), and otherwise services.Replaces(%[2]q)",
+				route, withoutHost(route)))
+		}
 	}
 	return all
+}
+
+// declarationsFor returns the options of fakes that may explain some differences.
+func (c serialControl) declarationsFor(rows []trace.RowDifference) (options []string) {
+	var undeclared []string
+	for _, n := range c.w.nodes.Servers() {
+		if api := c.w.stores.storageOf(n).API; api != nil {
+			kernel.Aside(func() { undeclared = append(undeclared, api.Usage().UndeclaredUpdates...) })
+		}
+	}
+	for _, row := range rows {
+		isOfRow := func(route string) bool {
+			matches, _ := path.Match(row.Table, route) // the comparison may have put stars for further ids
+			return matches || row.Table == route
+		}
+		if slices.ContainsFunc(undeclared, isOfRow) {
+			options = append(options, fmt.Sprintf("Both the bodies of %s and their order are compared. If the last "+
+				"one replaces the others, give the fake services.Replaces(%q). If their order does not matter, give "+
+				"it services.Adds(%[2]q).", row.Table, withoutHost(row.Table)))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(options)))
+}
+
+// withoutHost turns "PUT pay.example/plan" into "PUT /plan", as the options of a fake name a route.
+func withoutHost(route string) string {
+	method, address, _ := strings.Cut(route, " ")
+	_, rest, _ := strings.Cut(address, "/")
+	return method + " /" + rest
 }
 
 // unknownHosts returns the names on the internet that programs have looked up in vain.

@@ -265,6 +265,7 @@ func (c serialControl) adviceOn(found serial.Finding) results.Advice {
 			"If a power failure may cost you the latest writes, delete this failure's "+
 				`file, and add to workload.Serial: Storm: sim.Storm{Without: []string{"crash"}}`)
 	}
+	found.Options = append(found.Options, c.declarationsFor(found.Rows)...)
 	return found.Advice
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/smtp"
+	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -130,10 +132,11 @@ func TestTwoPUTsForOneURL(t *testing.T) {
 	}{
 		{name: "a member is lost", path: "/contacts", body: contact, expect: "^partial effect"},
 		{name: "a member is repeated", path: "/contacts", body: contact, isCareful: true},
+		{name: "the path is no plural", path: "/roster", body: state, expect: "^partial effect"},
 		{name: "a state is skipped", path: "/jobs/7", body: state},
 		{
-			name: "declared to add", path: "/roster", body: state, expect: "^partial effect",
-			options: []services.Option{services.Adds("PUT /roster")},
+			name: "declared to add", path: "/lists/7", body: contact, expect: "^partial effect",
+			options: []services.Option{services.Adds("PUT /lists/*")},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -152,6 +155,40 @@ func TestTwoPUTsForOneURL(t *testing.T) {
 				return true
 			}}.test(t, c.expect)
 		})
+	}
+}
+
+// The handler may skip its first plan, which is right only if the second replaces it.
+func TestSkippedPlan(t *testing.T) {
+	route, ok := os.LookupEnv("PLAN_REPLACES")
+	if !ok {
+		t.Skip("TestReportNamesTheDeclarationOfAPUT runs it")
+	}
+	r := relay{storm: sim.Storm{Kinds: []string{"http-503"}}, handle: func(value string) bool {
+		sendToAPI(http.MethodPut, "http://pay.example/users/7/plan", "", "trial for "+value)
+		for sendToAPI(http.MethodPut, "http://pay.example/users/7/plan", "", "paid for "+value) != http.StatusOK {
+			time.Sleep(time.Second)
+		}
+		return true
+	}}
+	r.options = []services.Option{services.Replaces(route)}
+	r.test(t, "")
+}
+
+func TestReportNamesTheDeclarationOfAPUT(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	run := func(route string) (string, bool) {
+		return runIn(t.TempDir(), "TestSkippedPlan", "PLAN_REPLACES="+route, "-sim.dir=none")
+	}
+	out, passed := run("PUT /other")
+	advice := regexp.MustCompile(`services\.Replaces\("(.*?)"\)`).FindStringSubmatch(out)
+	if passed || advice == nil {
+		t.Fatalf("want a failure whose report names the option:\n%s", out)
+	}
+	if out, passed := run(advice[1]); !passed {
+		t.Errorf("the test still fails with %s:\n%s", advice[0], out)
 	}
 }
 

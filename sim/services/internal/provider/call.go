@@ -35,7 +35,7 @@ type Call struct {
 	// operation is the name of the remote procedure, or "".
 	operation string
 	key       string // for idempotency
-	update    update
+	update    updateKind
 	login     http.Handler
 
 	onlyReads bool
@@ -71,7 +71,7 @@ func (a *API) newCall(r *http.Request, body []byte) *Call {
 	c.fields = withBody(withValues(c.fields, r.URL.Query()), r.Header, body)
 	c.operation = c.findOperation()
 	c.key, c.keyIsMessageID = a.keyOf(c)
-	c.update = a.updateOf(c)
+	c.update = a.updateKindOf(c)
 	c.onlyReads, c.assumed = a.isRead(c)
 	if a.Login != nil && a.explicitSample(c) == nil {
 		c.login = a.Login(c)

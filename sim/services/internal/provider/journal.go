@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/control"
@@ -51,18 +52,23 @@ func (a *API) accepted() (calls []*Call) {
 	return calls
 }
 
+// effects returns the accepted calls that do more than read.
+func (a *API) effects() []*Call {
+	return slices.DeleteFunc(a.accepted(), func(c *Call) bool { return c.onlyReads })
+}
+
 // Read returns a table for each route, with a row for each call that has had an effect. It leaves
 // out the PUT and DELETE requests that later ones have superseded.
 func (a *API) Read() (s state.State, _ error) {
-	calls := slices.DeleteFunc(a.accepted(), func(c *Call) bool { return c.onlyReads })
-	superseded, doubtful := supersededAmong(calls)
+	calls := a.effects()
+	fates := fatesOf(calls)
 	overwritten := overwrittenAmong(calls)
 	for _, c := range calls {
-		if superseded[c] {
+		if !fates[c].isCompared() {
 			continue
 		}
 		row := slices.Concat(c.fields, c.ids)
-		if overwritten[c] || doubtful[c] {
+		if overwritten[c] || fates[c] == maybeOverwritten {
 			row = row.With("(overwritten)", "true")
 		}
 		t := s.Table(state.Table{Name: c.table, Sent: true})
@@ -104,21 +110,36 @@ func (a *API) Requests() (all []*http.Request) {
 
 // Usage implements control.OutsideAPI.
 func (a *API) Usage() (usage control.APIUsage) {
+	fates := fatesOf(a.effects())
 	for _, c := range a.accepted() {
 		usage.IsCalled = true
 		endpoint := c.LoginEndpoint()
 		if endpoint == Discovery || usage.LoginURL == "" && (endpoint == Keys || endpoint == Authorization) {
 			usage.LoginURL = c.url()
 		}
-		if c.assumed && !slices.Contains(usage.AssumedReads, c.table) {
-			usage.AssumedReads = append(usage.AssumedReads, c.table)
+		if c.assumed {
+			usage.AssumedReads = appendNew(usage.AssumedReads, c.table)
+		}
+		if fates[c] == assumedSuperseded {
+			put := http.MethodPut + strings.TrimPrefix(c.table, c.request.Method) // it may have replaced a DELETE
+			usage.AssumedReplacements = appendNew(usage.AssumedReplacements, put)
+		}
+		if c.update == undeclared {
+			usage.UndeclaredUpdates = appendNew(usage.UndeclaredUpdates, c.table)
 		}
 		route := c.request.Method + " " + generalPath(c.request.URL.Path)
-		if c.login == nil && a.sampleFor(c) == emptySample && !slices.Contains(usage.EmptyResponses, route) {
-			usage.EmptyResponses = append(usage.EmptyResponses, route)
+		if c.login == nil && a.sampleFor(c) == emptySample {
+			usage.EmptyResponses = appendNew(usage.EmptyResponses, route)
 		}
 	}
 	return usage
+}
+
+func appendNew(list []string, text string) []string {
+	if slices.Contains(list, text) {
+		return list
+	}
+	return append(list, text)
 }
 
 // url returns where a call was sent, without its query.

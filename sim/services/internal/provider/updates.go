@@ -1,120 +1,100 @@
 package provider
 
 import (
-	"encoding/json"
-	"fmt"
-	"maps"
 	"net/http"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 )
 
-// A later PUT or DELETE usually decides alone what a service has at a URL, so a worker may skip the earlier ones. But
-// some services take the body as members to add to a collection, and then each request counts.
+// By RFC 9110, section 9.3.4, a PUT replaces all that its URL has, so a worker may skip the earlier
+// ones. But some services add each body to a collection, and then each request counts. No request
+// shows which of the two it gets.
 
-// An update says what a PUT or a DELETE does to the earlier ones for its URL.
-type update struct {
-	// url is empty for any other call.
-	url string
-	// members identifies what it adds to a collection or takes from it. It is nil if the call replaces everything.
-	members []string
-	// mayReplace says that it may replace everything all the same, so its order counts too.
-	mayReplace bool
-}
+// An updateKind says what a PUT or a DELETE does to the earlier ones for its URL.
+type updateKind int
 
-func (r *Rules) updateOf(c *Call) update {
-	if method := c.request.Method; method != http.MethodPut && method != http.MethodDelete {
-		return update{}
-	}
-	u := update{url: c.request.URL.RequestURI()}
-	location := strings.TrimSuffix(c.request.URL.Path, "/")
-	hasID := generalPath(location) != location
-	switch {
+const (
+	noUpdate updateKind = iota // any other method
+	replaces
+	adds
+	// assumedToReplace is for a URL that ends in an id. The client has named one resource, as that
+	// section demands.
+	assumedToReplace
+	// undeclared may replace or add. So each request counts, and also which one was last.
+	undeclared
+)
+
+func (r *Rules) updateKindOf(c *Call) updateKind {
+	switch method := c.request.Method; {
+	case method != http.MethodPut && method != http.MethodDelete:
+		return noUpdate
 	case matchesAny(r.Replaces, c):
+		return replaces
+	case method == http.MethodDelete && len(c.body) == 0: // section 9.3.5
+		return replaces
 	case matchesAny(r.Adds, c):
-		if u.members, _ = membersOf(c); u.members == nil {
-			u.members = []string{fmt.Sprint(c.fields)}
-		}
-	case !collectionName.MatchString(path.Base(location)): // as in /users/7
-	default:
-		members, isList := membersOf(c)
-		if isList || !hasID { // the object for /users/7/settings is no member, whatever fields it has
-			u.members, u.mayReplace = members, hasID || !isList
-		}
+		return adds
+	case method == http.MethodDelete: // that section gives a body no meaning, so it may name members
+		return undeclared
+	case strings.HasSuffix(strings.TrimSuffix(c.table, "/"), "/*"):
+		return assumedToReplace
 	}
-	return u
+	return undeclared
 }
 
-// collectionName matches a plural noun, by which Google's API guidelines name a collection (AIP-122).
-var collectionName = regexp.MustCompile(`^[A-Za-z_-]*[^su]s(?:\.json)?$`)
+// A fate says what later requests have made of an update. Without any, it is lasts.
+type fate int
 
-// membersOf identifies the objects in the outermost lists of a body. Without any, the body itself is a member if it has
-// an identifier.
-func membersOf(c *Call) (members []string, isList bool) {
-	lists := []json.RawMessage{c.body}
-	var fields map[string]json.RawMessage
-	if json.Unmarshal(c.body, &fields) == nil {
-		lists = slices.Collect(maps.Values(fields))
-	}
-	for _, list := range lists {
-		var elements []map[string]json.RawMessage
-		if json.Unmarshal(list, &elements) != nil {
-			continue
-		}
-		for _, element := range elements {
-			id := identifierIn(func(name string) string { return string(element[name]) })
-			if id == "" {
-				id = fmt.Sprintf("%s", element)
-			}
-			members = append(members, id)
-		}
-	}
-	if members != nil {
-		return members, true
-	}
-	if id := identifierIn(c.Field); id != "" {
-		return []string{id}, false
-	}
-	return nil, false
-}
+const (
+	lasts fate = iota
+	superseded
+	assumedSuperseded // which is wrong if the service adds each body
+	maybeOverwritten  // it counts, and so does the fact that it was not the last
+)
 
-// identifierIn returns the first of the usual identifiers that an object has, or "".
-func identifierIn(field func(name string) string) string {
-	for _, name := range []string{"id", "uuid", "key", "sku", "email"} {
-		if value := field(name); value != "" {
-			return name + "=" + strings.Trim(value, `"`)
-		}
-	}
-	return ""
-}
+// isCompared reports whether the update gets a row.
+func (f fate) isCompared() bool { return f == lasts || f == maybeOverwritten }
 
-// supersededAmong returns the updates that a later one has made unnecessary. It also returns those that are left, but
-// that a later one may have replaced.
-func supersededAmong(calls []*Call) (superseded, doubtful map[*Call]bool) {
-	superseded, doubtful = make(map[*Call]bool), make(map[*Call]bool)
-	type member struct{ url, id string }
-	isUpdated, isReplaced, isNamed := make(map[string]bool), make(map[string]bool), make(map[member]bool)
+// fatesOf returns the fate of each PUT and DELETE among some calls.
+func fatesOf(calls []*Call) map[*Call]fate {
+	fates := make(map[*Call]fate)
+	later := make(map[string][]*Call) // by URL, if they are compared
 	for _, c := range slices.Backward(calls) {
-		u := c.update
-		switch {
-		case u.url == "":
+		if c.update == noUpdate {
 			continue
-		case isReplaced[u.url]:
-			superseded[c] = true
-		case u.members == nil: // such as an empty list, which a worker may skip
-			superseded[c] = isUpdated[u.url]
-		case slices.ContainsFunc(u.members, func(id string) bool { return isNamed[member{u.url, id}] }):
-			superseded[c] = true // by a repeat, or by a later state of the same list
-		default:
-			doubtful[c] = u.mayReplace && isUpdated[u.url]
 		}
-		isUpdated[u.url] = true
-		isReplaced[u.url] = isReplaced[u.url] || u.members == nil
-		for _, id := range u.members {
-			isNamed[member{u.url, id}] = true
+		url := c.request.URL.RequestURI()
+		fates[c] = c.fateAfter(later[url])
+		if fates[c].isCompared() {
+			later[url] = append(later[url], c)
 		}
 	}
-	return superseded, doubtful
+	return fates
 }
+
+// fateAfter is given the later updates for the URL of the call.
+func (c *Call) fateAfter(later []*Call) fate {
+	includes := func(kind updateKind) bool {
+		return slices.ContainsFunc(later, func(other *Call) bool { return other.update == kind })
+	}
+	switch {
+	case slices.ContainsFunc(later, c.isRepeatedBy): // both methods are idempotent, by section 9.2.2
+		return superseded
+	case includes(replaces):
+		return superseded
+	case includes(assumedToReplace):
+		return assumedSuperseded
+	case includes(undeclared):
+		return maybeOverwritten
+	case slices.ContainsFunc(later, c.mayBeUndoneBy):
+		return maybeOverwritten
+	}
+	return lasts
+}
+
+func (c *Call) isRepeatedBy(later *Call) bool {
+	return later.request.Method == c.request.Method && slices.Equal(later.fields, c.fields)
+}
+
+// mayBeUndoneBy reports whether one of two updates is a PUT and the other a DELETE.
+func (c *Call) mayBeUndoneBy(later *Call) bool { return later.request.Method != c.request.Method }

@@ -1,53 +1,47 @@
 package provider
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
 )
 
 func TestWhichUpdatesCount(t *testing.T) {
-	rules := Rules{Adds: routes("PUT /roster"), Replaces: routes("PUT /rules")}
-	const ann, bob = `{"email": "ann"}`, `{"email": "bob"}`
-	list := func(members ...string) string { return `{"all": [` + strings.Join(members, ",") + `]}` }
+	rules := Rules{Adds: routes("/roster", "PUT /lists/{id}"), Replaces: routes("PUT /rules", "PUT /users/{id}")}
 	for _, c := range []struct {
 		name, path string
-		bodies     []string
-		want       string // the numbers of those that count, with ? if their order counts too
+		sent       string // each a method and a body
+		want       []fate
 	}{
-		{"two members", "/v3/contacts", []string{list(ann), list(bob)}, "1 2"},
-		{"bare lists", "/documents", []string{`[{"title": "a"}]`, `[{"title": "b"}]`}, "1 2"},
-		{"a repeat", "/contacts", []string{list(ann), list(bob), list(ann)}, "2 3"},
-		{"a later state of a member", "/contacts", []string{list(`{"id": 1, "n": 1}`), list(`{"id": 1, "n": 2}`)}, "2"},
-		{"a whole list that changes", "/contacts", []string{list(), list(ann), list(ann, bob), list(bob)}, "4"},
-		{"a list that is emptied", "/contacts", []string{list(ann), list()}, "2"},
-		{"a list of one resource", "/teams/7/members", []string{list(ann), list(bob)}, "1? 2"},
-		{"single objects", "/contacts", []string{ann, bob}, "1? 2"},
-		{"one resource", "/users/7", []string{list(ann), list(bob)}, "2"},
-		{"one resource with a name", "/users/ann", []string{ann, bob}, "2"},
-		{"a part of one resource", "/users/7/settings", []string{ann, bob}, "2"},
-		{"a singular that ends in s", "/address", []string{ann, bob}, "2"},
-		{"no identifier", "/settings", []string{`{"plan": "a"}`, `{"plan": "b"}`}, "2"},
-		{"a list of words", "/topics", []string{`{"names": ["a"]}`, `{"names": ["b"]}`}, "2"},
-		{"declared to add", "/roster", []string{"ann", "bob", "bob"}, "1 3"},
-		{"declared to replace", "/rules", []string{list(ann), list(bob)}, "2"},
+		{"a plural", "/contacts", "PUT ann, PUT bob", []fate{maybeOverwritten, lasts}},
+		{"a singular", "/audience", "PUT ann, PUT bob", []fate{maybeOverwritten, lasts}},
+		{"a part of a resource", "/teams/7/lead", "PUT ann, PUT bob", []fate{maybeOverwritten, lasts}},
+		{"a repeat", "/contacts", "PUT ann, PUT bob, PUT ann", []fate{superseded, maybeOverwritten, lasts}},
+		{"an id", "/jobs/7", "PUT running, PUT done", []fate{assumedSuperseded, lasts}},
+		{"an id and a slash", "/jobs/7/", "PUT running, PUT done", []fate{assumedSuperseded, lasts}},
+		{"a repeat for an id", "/jobs/7", "PUT done, PUT done", []fate{superseded, lasts}},
+		{"a deletion", "/contacts", "PUT ann, DELETE, PUT bob", []fate{superseded, maybeOverwritten, lasts}},
+		{"a deletion of members", "/jobs/7", "DELETE ann, DELETE bob", []fate{maybeOverwritten, lasts}},
+		{"a deletion of one member", "/contacts", "PUT ann, DELETE ann", []fate{maybeOverwritten, lasts}},
+		{"declared to add", "/roster", "PUT ann, PUT bob, PUT bob", []fate{lasts, superseded, lasts}},
+		{"declared to add, with an id", "/lists/7", "PUT ann, PUT bob", []fate{lasts, lasts}},
+		{"added and taken away", "/roster", "PUT ann, DELETE ann", []fate{maybeOverwritten, lasts}},
+		{"declared to replace", "/rules", "PUT ann, PUT bob", []fate{superseded, lasts}},
+		{"declared to replace, with an id", "/users/7", "PUT ann, PUT bob", []fate{superseded, lasts}},
+		{"another method", "/jobs/7", "POST ann, PUT bob", []fate{lasts, lasts}},
 	} {
 		var calls []*Call
-		for _, body := range c.bodies {
-			calls = append(calls, callOf(rules, "PUT "+c.path+" "+body))
+		for sent := range strings.SplitSeq(c.sent, ", ") {
+			method, body, _ := strings.Cut(sent, " ")
+			calls = append(calls, callOf(rules, method+" "+c.path+" "+body))
 		}
-		superseded, doubtful := supersededAmong(calls)
-		var got []string
-		for i, call := range calls {
-			if doubtful[call] {
-				got = append(got, fmt.Sprint(i+1, "?"))
-			} else if !superseded[call] {
-				got = append(got, fmt.Sprint(i+1))
-			}
+		fates := fatesOf(calls)
+		var got []fate
+		for _, call := range calls {
+			got = append(got, fates[call])
 		}
-		if !slices.Equal(got, strings.Fields(c.want)) {
-			t.Errorf("%s: the requests %q count; want %s", c.name, got, c.want)
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the fates are %v; want %v", c.name, got, c.want)
 		}
 	}
 }
