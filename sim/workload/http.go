@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -63,9 +64,10 @@ func (c *HTTP) Close() { c.client.CloseIdleConnections() }
 // response is stored in a *string as it is, and decoded from JSON into any other pointer, unless it is empty; nil drops
 // it. Do follows redirects, so look at the response if one may lead to a login page.
 //
-// A status of 400 or more is an error. The error is marked by [checker.Failed] if the request was never sent, or if the
-// status is below 500 and says that the server has refused it. That excludes 408, 409 and 499, which servers also
-// give for work that they have begun or done.
+// A status of 400 or more is an error, and so is a Grpc-Status other than 0. The error is marked by
+// [checker.Failed] if the request was never sent, or if the status is from 400 to 499 and says that
+// the server has refused it. That excludes 408, 409 and 499, which servers also give for work that
+// they have begun or done.
 func (c *HTTP) Do(ctx context.Context, method, path string, body, answer any) error {
 	got, err := c.exchange(ctx, requests.Request{Method: method, Target: path}, body)
 	text := got.text
@@ -177,14 +179,11 @@ func (c *HTTP) exchange(ctx context.Context, r requests.Request, body any) (e ex
 	} else if err != nil {
 		return e, err
 	}
-	response := e.response
-	defer response.Body.Close()
-	e.text, err = outside.ReadAll(response.Body, largestBody)
-	if response.StatusCode >= http.StatusBadRequest {
-		text := fmt.Sprintf("%s %s: %s: %.200s", r.Method, r.Target, response.Status, bytes.TrimSpace(e.text))
-		err = &statusError{response.StatusCode, text}
-		if redirected := response.Request.Response != nil; isRefusal(response.StatusCode) && !redirected {
-			err = checker.Failed(err)
+	e.text, err = requests.ReadResponse(e.response)
+	if failure, ok := errors.AsType[*requests.StatusError](err); ok {
+		failure.Text = fmt.Sprintf("%s %s: %s: %.200s", r.Method, r.Target, failure.Text, bytes.TrimSpace(e.text))
+		if failure.IsRefusal {
+			return e, checker.Failed(failure)
 		}
 	}
 	return e, err
@@ -221,8 +220,6 @@ func (c *HTTP) newRequest(ctx context.Context, r requests.Request, body any) (*h
 	return request, nil
 }
 
-const largestBody = 256 << 20
-
 func bytesOf(body any) ([]byte, error) {
 	switch body := body.(type) {
 	case nil:
@@ -232,21 +229,7 @@ func bytesOf(body any) ([]byte, error) {
 	case []byte:
 		return body, nil
 	case io.Reader:
-		return outside.ReadAll(body, largestBody)
+		return outside.ReadAll(body, requests.MaxBodyBytes)
 	}
 	return json.Marshal(body)
 }
-
-func isRefusal(status int) bool {
-	const clientClosedRequest = 499 // nginx's, which gRPC gateways use too
-	return status < http.StatusInternalServerError && status != http.StatusRequestTimeout &&
-		status != http.StatusConflict && status != clientClosedRequest
-}
-
-// A statusError is an answer with a status of 400 or more.
-type statusError struct {
-	status int
-	text   string
-}
-
-func (e *statusError) Error() string { return e.text }

@@ -155,12 +155,12 @@ func nameOfRequest(line string) string {
 
 // statusOf returns the status that a request has got, which is 200 for each success. It returns 0 if there was no answer.
 func statusOf(err error) int {
-	var answer *statusError
+	var answer *requests.StatusError
 	switch {
 	case err == nil:
 		return http.StatusOK
 	case errors.As(err, &answer):
-		return answer.status
+		return answer.Status
 	}
 	return 0
 }

@@ -248,7 +248,8 @@ func (s *serialClients[C]) exchange(
 	var out reply
 	isRead := s.listed[input.Action].Reads
 	if isRead && got.Location != nil && !got.LoggedIn && c.isLoginPage(got.Journey) {
-		return reply{}, checker.Failed(&statusError{http.StatusUnauthorized, "it is redirected to the login"})
+		refusal := &requests.StatusError{Status: http.StatusUnauthorized, Text: "it is redirected to the login"}
+		return reply{}, checker.Failed(refusal)
 	}
 	if got.Location != nil && !isRead {
 		out.redirect.To = requests.PageShape(got.Location.RequestURI())

@@ -219,7 +219,7 @@ var rules = []rule{
 	{"internal/serial/scenario", "api base/source faults kernel plan serial serial/compare serial/state " +
 		"serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
-	{"internal/serial/overlap", "api base/outside base/secrets base/shell base/source faults hooks/site kernel " +
+	{"internal/serial/overlap", "api base/secrets base/shell base/source faults hooks/site kernel " +
 		"requests serial serial/compare serial/state serial/suite sim control serial/scenario",
 		"it gives package scenario the requests of an existing test"},
 	{"internal/setup/probe", "api explore base/outside base/wholefile kernel/turn requests serial/state sim control " +

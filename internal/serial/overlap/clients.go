@@ -2,8 +2,8 @@ package overlap
 
 import (
 	"bytes"
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -14,7 +14,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/requests"
@@ -111,8 +110,6 @@ func (c *clients) other() *handled {
 	return &h
 }
 
-const maxResponseBytes = 64 << 20
-
 // exchange sends a request on a new connection, and follows no redirect.
 func exchange(h *handled) serial.Response {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -130,31 +127,31 @@ func exchange(h *handled) serial.Response {
 	if err != nil {
 		return serial.Response{Text: err.Error()}
 	}
-	defer response.Body.Close()
-	body, err := outside.ReadAll(response.Body, maxResponseBytes)
-	if err != nil {
-		return serial.Response{Text: err.Error()}
-	}
-	return responseOf(response, strings.ToValidUTF8(string(body), "?"))
+	return responseOf(response)
 }
 
-func responseOf(r *http.Response, body string) serial.Response {
-	out := serial.Response{Status: r.StatusCode, Text: r.Status}
+func responseOf(r *http.Response) serial.Response {
+	text, err := requests.ReadResponse(r)
+	body := strings.ToValidUTF8(string(text), "?")
+	if err == nil {
+		return serial.Response{
+			Outcome: serial.Accepted, Text: "accepted", Body: body, Status: r.StatusCode, Redirect: redirectOf(r),
+		}
+	}
+	failure, ok := errors.AsType[*requests.StatusError](err)
+	if !ok {
+		return serial.Response{Text: err.Error()}
+	}
+	out := serial.Response{Status: failure.Status, Text: failure.Text}
 	isPage := strings.HasPrefix(r.Header.Get("Content-Type"), "text/html") // its beginning would say nothing
 	if reason := strings.TrimSpace(body); reason != "" && !isPage {
 		out.Text += ": " + source.Shorten(reason, 200, 0)
 	}
-	// The status of gRPC is in the trailer, or in the header if there is no body.
-	switch code := cmp.Or(r.Trailer.Get("Grpc-Status"), r.Header.Get("Grpc-Status"), "0"); {
-	case code != "0":
-		out.Text = "the status " + code + " of gRPC"
-	case r.StatusCode < http.StatusBadRequest:
-		out.Outcome, out.Text, out.Body = serial.Accepted, "accepted", body
-		out.Redirect = redirectOf(r)
-	case r.StatusCode == http.StatusConflict:
-		out.Outcome = serial.Conflict
-	case r.StatusCode < http.StatusInternalServerError:
+	switch {
+	case failure.IsRefusal:
 		out.Outcome = serial.Refused
+	case failure.Status == http.StatusConflict:
+		out.Outcome = serial.Conflict
 	}
 	return out
 }

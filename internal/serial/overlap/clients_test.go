@@ -23,11 +23,16 @@ func TestWhatAResponsePromises(t *testing.T) {
 		"a new resource":               {http.Response{StatusCode: 201, Header: location}, serial.Accepted, ""},
 		"a form":                       {http.Response{StatusCode: 303, Header: location}, serial.Accepted, "/cart/*"},
 		"a refusal":                    {http.Response{StatusCode: 422}, serial.Refused, ""},
+		"a conflict":                   {http.Response{StatusCode: 409}, serial.Conflict, ""},
+		"a timeout":                    {http.Response{StatusCode: 408}, serial.Unknown, ""},
+		"a call that was cancelled":    {http.Response{StatusCode: 499}, serial.Unknown, ""},
+		"an error of the server":       {http.Response{StatusCode: 500}, serial.Unknown, ""},
 		"a success of gRPC":            {http.Response{StatusCode: 200, Trailer: status("0")}, serial.Accepted, ""},
 		"an error of gRPC":             {http.Response{StatusCode: 200, Trailer: status("10")}, serial.Unknown, ""},
 		"such an error without a body": {http.Response{StatusCode: 200, Header: status("10")}, serial.Unknown, ""},
 	} {
-		if got := responseOf(&c.response, ""); got.Outcome != c.want || got.Redirect.To != c.page {
+		c.response.Body, c.response.Request = http.NoBody, new(http.Request)
+		if got := responseOf(&c.response); got.Outcome != c.want || got.Redirect.To != c.page {
 			t.Errorf("%s has the outcome %v and the page %q; want %v and %q",
 				name, got.Outcome, got.Redirect.To, c.want, c.page)
 		}
@@ -51,4 +56,29 @@ func TestRequestsAfterThePrefaceOfHTTP2AreWatched(t *testing.T) {
 			w.Errorf("the watcher has seen %q; want only the POST", watched)
 		}
 	})
+}
+
+func TestStatusOfEachProtocolIsRead(t *testing.T) {
+	for _, isHTTP2 := range []bool{false, true} {
+		protocols := new(http.Protocols)
+		protocols.SetHTTP1(!isHTTP2)
+		protocols.SetUnencryptedHTTP2(isHTTP2)
+		statuses := make(chan int, 1)
+		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusGone)
+			statuses <- statusOf(w)
+		}))
+		server.Config.Protocols = protocols
+		server.Start()
+		defer server.Close()
+		client := http.Client{Transport: &http.Transport{Protocols: protocols, DisableKeepAlives: true}}
+		response, err := client.Get(server.URL)
+		if err != nil {
+			t.Fatal(err)
+		}
+		response.Body.Close()
+		if got := <-statuses; got != http.StatusGone {
+			t.Errorf("the status with %s is %d; want 410", response.Proto, got)
+		}
+	}
 }

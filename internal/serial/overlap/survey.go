@@ -148,8 +148,9 @@ func (s *survey) add(r *openRequest, status int) {
 // statusOf returns what a handler has written to a server's writer or to a recorder, or else 0. Wrapping the writer
 // would hide its other methods from the handler.
 func statusOf(w http.ResponseWriter) int {
-	for _, name := range []string{"status", "Code"} {
-		if status := field(reflect.ValueOf(w), name); status.Kind() == reflect.Int {
+	ofHTTP1, ofHTTP2, ofRecorder := []string{"status"}, []string{"rws", "status"}, []string{"Code"}
+	for _, names := range [][]string{ofHTTP1, ofHTTP2, ofRecorder} {
+		if status := field(reflect.ValueOf(w), names...); status.Kind() == reflect.Int {
 			return int(status.Int())
 		}
 	}
