@@ -23,11 +23,14 @@ type route struct {
 	matched int
 	// applied has the patterns so far. A request keeps a pattern after its path has lost a prefix.
 	applied []string
+	// innermost is the request as the latest handler has got it.
+	innermost *http.Request
 }
 
 func newRoute(r *http.Request) *route {
 	path := r.URL.EscapedPath()
-	return &route{path: segmentsOf(path), names: segmentsOf(strings.TrimSpace(suite.Shape("", path)))}
+	names := segmentsOf(strings.TrimSpace(suite.Shape("", path)))
+	return &route{path: segmentsOf(path), names: names, innermost: r}
 }
 
 // watchRoute returns a route that learns from each inner handler of a request. The key of the context is that of
@@ -40,8 +43,10 @@ func watchRoute(r *http.Request) *route {
 	return rt
 }
 
-// pattern returns a path such as "/users/*/visits", or "" if no router has told it.
+// pattern returns a path such as "/users/*/visits", or "" if no router has told it. The handler has
+// returned.
 func (rt *route) pattern() string {
+	rt.learn(rt.innermost.URL, rt.innermost.Pattern) // version 5 of echo sets it, and calls no further HTTP handler
 	if rt.matched == 0 {
 		return ""
 	}
@@ -49,15 +54,21 @@ func (rt *route) pattern() string {
 }
 
 func (rt *route) learnFrom(inner *http.Request) {
-	if inner.URL == nil {
+	rt.innermost = inner
+	rt.learn(inner.URL, append(patternsIn(inner.Context()), inner.Pattern)...)
+}
+
+// learn is given patterns for what is left of the request's URL.
+func (rt *route) learn(left *url.URL, patterns ...string) {
+	if left == nil {
 		return
 	}
-	rest := segmentsOf(inner.URL.EscapedPath())
+	rest := segmentsOf(left.EscapedPath())
 	start := len(rt.path) - len(rest)
 	if start < 0 || !slices.Equal(rt.path[start:], rest) { // it has been rewritten, or is another request
 		return
 	}
-	for _, pattern := range append(patternsIn(inner.Context()), inner.Pattern) {
+	for _, pattern := range patterns {
 		if pattern != "" && !slices.Contains(rt.applied, pattern) {
 			rt.applied = append(rt.applied, pattern)
 			rt.apply(pattern, start)
@@ -65,19 +76,23 @@ func (rt *route) learnFrom(inner *http.Request) {
 	}
 }
 
-// parameter matches "{id}" or "{id:[0-9]{4}}".
-var parameter = regexp.MustCompile(`\{(?:[^{}]|\{[^{}]*\})*\}`)
+var (
+	// parameter matches "{id}" or "{id:[0-9]{4}}".
+	parameter = regexp.MustCompile(`\{(?:[^{}]|\{[^{}]*\})*\}`)
+	// ending matches "{$}", or a final "*" or "*path", which leaves the rest to other routers.
+	ending = regexp.MustCompile(`(?:\{\$\}|\*\w*)$`)
+)
 
 // apply names the segments from start on by a pattern, if they fit it.
 func (rt *route) apply(pattern string, start int) {
-	_, pattern, _ = strings.Cut(pattern, "/")                             // a method and a host may come first
-	pattern = strings.TrimSuffix(strings.TrimSuffix(pattern, "{$}"), "*") // a final star leaves the rest to others
+	_, pattern, _ = strings.Cut(pattern, "/") // a method and a host may come first
+	pattern = ending.ReplaceAllLiteralString(pattern, "")
 	names, sent := segmentsOf(parameter.ReplaceAllLiteralString(pattern, "*")), rt.path[start:]
 	if len(names) > len(sent) {
 		return
 	}
-	for i, name := range names {
-		if !strings.Contains(name, "*") && unescaped(name) != unescaped(sent[i]) {
+	for i := range names {
+		if names[i] = nameOf(names[i], sent[i]); names[i] == "" {
 			return
 		}
 	}
@@ -86,6 +101,22 @@ func (rt *route) apply(pattern string, start int) {
 	if len(names) == len(sent) || strings.HasSuffix(pattern, "...}") {
 		rt.matched = start + len(names)
 	}
+}
+
+// nameOf returns the name that a part of a pattern gives to a segment, or "" if the segment does
+// not fit it.
+func nameOf(part, segment string) string {
+	part = strings.ReplaceAll(part, `\:`, ":")
+	prefix, _, hasColon := strings.Cut(part, ":")
+	switch {
+	case strings.Contains(part, "*"):
+		return part
+	case unescaped(part) == unescaped(segment): // so a colon is literal, as in "books:search"
+		return part
+	case hasColon && strings.HasPrefix(unescaped(segment), prefix): // a parameter of gin or echo, as in ":id"
+		return prefix + "*"
+	}
+	return ""
 }
 
 func segmentsOf(path string) []string {

@@ -30,6 +30,9 @@ func TestPatterns(t *testing.T) {
 	chi := func(patterns ...string) http.Handler {
 		return withValue(&struct{ RoutePatterns []string }{patterns}, end)
 	}
+	echo := func(pattern string) http.Handler {
+		return http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { r.Pattern = pattern })
+	}
 	type path struct{ template string }
 	var gorilla struct{ regexp struct{ path *path } }
 	gorilla.regexp.path = &path{"/years/{year:[0-9]{4}}/{name}:close"}
@@ -49,6 +52,11 @@ func TestPatterns(t *testing.T) {
 		{"chi", "/api/users/ann", chi("/api/*", "/users/{name}/*", "/"), "/api/users/*"},
 		{"a handler that is mounted in chi", "/api/users", chi("/api/*"), ""},
 		{"gorilla/mux", "/years/2027/ann:close", withValue(&gorilla, end), "/years/*/*:close"},
+		{"echo", "/users/ann/visits", echo("/users/:name/visits"), "/users/*/visits"},
+		{"echo behind a middleware", "/user_ann", withValue(1, echo("/user_:name")), "/user_*"},
+		{"a literal colon", "/books:search", echo(`/books\:search`), "/books:search"},
+		{"a named rest", "/files/a", echo("/files/*path"), ""},
+		{"a parameter that does not fit", "/team_ann", echo("/user_:name"), ""},
 		{"a pattern that does not fit", "/users/ann", chi("/teams/{name}"), ""},
 	}
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {

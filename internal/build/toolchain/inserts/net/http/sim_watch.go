@@ -26,11 +26,24 @@ func SimWatches(r *Request) bool {
 	if r.Method == "PRI" {
 		return false
 	}
+	return !simShow(r)
+}
+
+// SimRouted shows the watcher the pattern that a router has found for a request, and has kept to
+// itself.
+func SimRouted(r *Request, pattern string) {
+	if runtime_simRequestWatcher() != nil && r != nil {
+		simShow(&Request{URL: r.URL, Pattern: pattern, ctx: r.ctx})
+	}
+}
+
+// simShow shows the watcher a request again, and reports whether it has seen that request before.
+func simShow(r *Request) bool {
 	show, isSeen := r.Context().Value((*Request)(nil)).(*func(*Request))
 	if isSeen && *show != nil {
 		(*show)(r)
 	}
-	return !isSeen
+	return isSeen
 }
 
 // SimServe leaves a request to the watcher, which may call the handler.

@@ -23,14 +23,17 @@ func simWatchHandlers(noders []*noder) {
 	}
 	for _, p := range noders {
 		imported, name := simImportOfHTTP(p.file)
-		hasHandler := false
+		if imported == nil {
+			continue
+		}
+		isChanged := simWatchRouter(p.file)
 		for _, decl := range p.file.DeclList {
-			if f, ok := decl.(*syntax.FuncDecl); ok && imported != nil && simIsHandler(f, name) {
-				hasHandler = true
+			if f, ok := decl.(*syntax.FuncDecl); ok && simIsHandler(f, name) {
+				isChanged = true
 				simWatchHandler(f)
 			}
 		}
-		if hasHandler {
+		if isChanged {
 			again := &syntax.ImportDecl{LocalPkgName: syntax.NewName(imported.Pos(), simHTTP), Path: imported.Path}
 			again.SetPos(imported.Pos())
 			p.file.DeclList = append([]syntax.Decl{again}, p.file.DeclList...)
@@ -88,21 +91,23 @@ func simWatchHandler(f *syntax.FuncDecl) {
 		}
 		return syntax.NewName(pos, field.Name.Value)
 	}
-	selector := func(x syntax.Expr, name string) syntax.Expr {
-		return simAt(pos, &syntax.SelectorExpr{X: x, Sel: syntax.NewName(pos, name)})
-	}
-	call := func(name string, args ...syntax.Expr) syntax.Expr {
-		return simAt(pos, &syntax.CallExpr{Fun: selector(syntax.NewName(pos, simHTTP), name), ArgList: args})
-	}
 	var handler syntax.Expr = syntax.NewName(pos, f.Name.Value)
 	if f.Recv != nil {
-		handler = selector(use(f.Recv, "·receiver"), f.Name.Value)
+		handler = simSelector(pos, use(f.Recv, "·receiver"), f.Name.Value)
 	}
 	w, r := f.Type.ParamList[0], f.Type.ParamList[1]
-	serve := simAt(pos, &syntax.ExprStmt{X: call("SimServe", handler, use(w, "·w"), use(r, "·r"))})
+	serve := simAt(pos, &syntax.ExprStmt{X: simCallOfHTTP(pos, "SimServe", handler, use(w, "·w"), use(r, "·r"))})
 	then := simAt(pos, &syntax.BlockStmt{List: []syntax.Stmt{serve, simAt(pos, new(syntax.ReturnStmt))}, Rbrace: pos})
-	watch := simAt(pos, &syntax.IfStmt{Cond: call("SimWatches", use(r, "·r")), Then: then})
+	watch := simAt(pos, &syntax.IfStmt{Cond: simCallOfHTTP(pos, "SimWatches", use(r, "·r")), Then: then})
 	f.Body.List = append([]syntax.Stmt{watch}, f.Body.List...)
+}
+
+func simSelector(pos syntax.Pos, x syntax.Expr, name string) syntax.Expr {
+	return simAt(pos, &syntax.SelectorExpr{X: x, Sel: syntax.NewName(pos, name)})
+}
+
+func simCallOfHTTP(pos syntax.Pos, name string, args ...syntax.Expr) syntax.Expr {
+	return simAt(pos, &syntax.CallExpr{Fun: simSelector(pos, syntax.NewName(pos, simHTTP), name), ArgList: args})
 }
 
 func simAt[N syntax.Node](pos syntax.Pos, n N) N {
