@@ -14,8 +14,9 @@ import (
 )
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual
-// pace explains it. Four more have files of their own: an error with the status 200 (responses.go),
-// the attempts of a job queue (bookkeeping.go), leases and caches (leases.go), and age (aging.go).
+// pace explains it. Others have files of their own: an error with the status 200 (responses.go), the
+// attempts of a job queue (bookkeeping.go), leases and caches (leases.go), what a start renews
+// (starts.go), the order of a map (varying.go), and age (aging.go).
 // For each exemption, there is a similar bug that must still fail, in package test/bugs/effects or
 // in aging_test.go.
 
@@ -32,7 +33,38 @@ func (j *judge) sawOtherCommit(o order, differences []compare.Difference) bool {
 	if !j.concurrent() || differences[0].Link != nil {
 		return false
 	}
-	return j.overruled(o, Accepted) == nil && !slices.ContainsFunc(differences, j.isOthersResponse)
+	if slices.ContainsFunc(differences, j.isOthersResponse) || slices.ContainsFunc(differences, j.changesConstant) {
+		return false
+	}
+	return j.overruled(o, Accepted) == nil
+}
+
+// changesConstant reports whether a response differs in a field that has one value in all serial orders. The other
+// request does not decide that field, so its commit explains nothing.
+func (j *judge) changesConstant(d compare.Difference) bool {
+	if d.Later != 0 {
+		return false
+	}
+	responses := j.serialResponses()
+	return slices.ContainsFunc(d.Columns, func(column string) bool {
+		wanted, _ := d.Want.Value(column)
+		isOther := func(row *compare.Row) bool {
+			value, _ := row.Value(column)
+			return row.Table.ID() == d.Table().ID() && value != wanted
+		}
+		return !slices.ContainsFunc(responses, isOther) && !j.isAhead(d, column)
+	})
+}
+
+// serialResponses returns the responses that are compared in all allowed orders.
+func (j *judge) serialResponses() (rows []*compare.Row) {
+	for _, o := range j.allowed {
+		_, wanted := j.responsesIn(o)
+		for _, d := range j.model.DiffRows(j.withResponses(nil, j.reference(o.script).Began, wanted), nil) {
+			rows = append(rows, d.Got)
+		}
+	}
+	return rows
 }
 
 // isOthersResponse reports whether a response has a value that only the other client gets in the serial orders. That is
@@ -63,13 +95,10 @@ func separatesValues(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !
 
 // callersWith returns those whose response has a masked value in some allowed order.
 func (j *judge) callersWith(column, value string) (callers []string) {
-	for _, o := range j.allowed {
-		_, wanted := j.responsesIn(o)
-		for _, d := range j.model.DiffRows(j.withResponses(nil, j.reference(o.script).Began, wanted), nil) {
-			if own, ok := d.Got.Masked.Value(column); ok && own == value {
-				caller, _ := d.Got.Raw.Value(callerColumn)
-				callers = append(callers, caller)
-			}
+	for _, row := range j.serialResponses() {
+		if own, ok := row.Masked.Value(column); ok && own == value {
+			caller, _ := row.Raw.Value(callerColumn)
+			callers = append(callers, caller)
 		}
 	}
 	return distinct(callers)
@@ -80,37 +109,49 @@ func (j *judge) callersWith(column, value string) (callers []string) {
 func (j *judge) isReplayed(_ order, differences []compare.Difference) bool {
 	inputs := j.inputs()
 	isRepeat := len(inputs) == 2 && inputs[0] == inputs[1]
-	return isRepeat && j.concurrent() && j.Actions[inputs[0].Action].Idempotent && differences[0].Link == nil
+	if !isRepeat || !j.concurrent() || !j.Actions[inputs[0].Action].Idempotent {
+		return false
+	}
+	return differences[0].Link == nil && !slices.ContainsFunc(differences, hasOnlyZeros)
+}
+
+// hasOnlyZeros reports whether a response has fields, but none that is set. It does not show the request's effect.
+func hasOnlyZeros(d compare.Difference) bool {
+	if d.Got == nil {
+		return false
+	}
+	fields := slices.DeleteFunc(slices.Clone(d.Got.Raw), func(c state.Cell) bool {
+		return c.Column == callerColumn || c.Column == outcomeColumn || c.Column == state.Body
+	})
+	return len(fields) > 0 && !slices.ContainsFunc(fields, func(c state.Cell) bool { return compare.IsSet(c.Value) })
 }
 
 // showsProgress holds if responses differ only in that they are ahead. A handler that is held up may
-// read its order back when that has been shipped already. Each such field has the value that the request's work
-// leaves in a column of the same name. A number never counts, since it may as well be a stale balance.
+// read its order back when that has been shipped already.
 func (j *judge) showsProgress(_ order, differences []compare.Difference) bool {
-	final := make(map[state.Cell]bool)
-	for _, input := range j.inputs() {
-		for _, e := range j.profile.effects(input.Action) {
-			if e.Got == nil {
-				continue
-			}
-			for _, c := range e.Got.Masked {
-				final[state.Cell{Column: fieldName(c.Column), Value: c.Value}] = true
-			}
-		}
-	}
 	for _, d := range differences {
 		if d.Columns == nil || d.Link != nil || d.Later != 0 {
 			return false
 		}
-		for _, column := range d.Columns {
-			value, _ := d.Got.Masked.Value(column)
-			isFinal := final[state.Cell{Column: fieldName(column), Value: value}]
-			if !isFinal || !compare.IsSet(value) || d.Got.Number(column) != nil {
-				return false
-			}
+		if slices.ContainsFunc(d.Columns, func(column string) bool { return !j.isAhead(d, column) }) {
+			return false
 		}
 	}
 	return true
+}
+
+// isAhead reports whether a field of a response has the value that the request's work leaves in a column of the same
+// name. A number never counts, since it may as well be a stale balance.
+func (j *judge) isAhead(d compare.Difference, column string) bool {
+	value, _ := d.Got.Masked.Value(column)
+	if !compare.IsSet(value) || d.Got.Number(column) != nil {
+		return false
+	}
+	isFinal := func(c state.Cell) bool { return c.Value == value && fieldName(c.Column) == fieldName(column) }
+	leavesIt := func(e compare.Difference) bool { return e.Got != nil && slices.ContainsFunc(e.Got.Masked, isFinal) }
+	return slices.ContainsFunc(j.inputs(), func(input Input) bool {
+		return slices.ContainsFunc(j.profile.effects(input.Action), leavesIt)
+	})
 }
 
 // abandoning returns an order that agrees with a reading although it lacks accepted calls, or nil. It may lack one

@@ -94,10 +94,6 @@ func (j *judge) finding(kind string, got state.Changes, all []compare.Difference
 	f := describeAll(kind, all)
 	f.Anomalies = j.anomalies(kind, got, all)
 	f.Lead = j.lead(j.nearest(got))
-	if entry := j.signOfGivingUp(got, all); entry != "" {
-		line := results.IgnoreLine([]string{entry})
-		f.Options = []string{"If the program has given up on purpose, add to workload.Serial: " + line}
-	}
 	reference := "any serial order"
 	for _, o := range j.allowed {
 		alike := func(d compare.Difference) bool { return describe(d, "") == describe(all[0], "") }
@@ -358,53 +354,6 @@ func namesOf(all []compare.Difference) (names []string) {
 		names = append(names, strings.TrimPrefix(entry, compare.RepeatsOf("")))
 	}
 	return distinct(names)
-}
-
-// signOfGivingUp returns an entry of Ignore such as "orders.status=cancelled", if the state is right
-// without the rows that have this value. It returns "" if there is none.
-func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) string {
-	for _, d := range all[:min(len(all), maxRows)] {
-		if !slices.ContainsFunc(j.effectsOn(d.Table()), isInsert) {
-			continue
-		}
-		for _, column := range d.Columns {
-			value, ok := d.Got.Masked.Value(column)
-			if wanted, _ := d.Want.Masked.Value(column); !compare.IsSet(wanted) {
-				value = "*"
-			}
-			if !ok || d.Link != nil || d.Got.Number(column) != nil ||
-				!compare.IsSet(value) || len(value) > maxValueLen {
-				continue
-			}
-			entry, lenient := d.Table().Name+"."+column+"="+value, *j
-			lenient.model = j.model.WithIgnore(append(slices.Clip(j.model.Ignore), entry))
-			if lenient.explaining(got, lenient.diff) != nil && !j.matchesOrdinaryRow(entry) {
-				return entry
-			}
-		}
-	}
-	return ""
-}
-
-// matchesOrdinaryRow reports whether a request of the scenario gives a row the value of an entry without any fault, if
-// only until a worker gets to it. Such a row has not been given up, but is stuck.
-func (j *judge) matchesOrdinaryRow(entry string) bool {
-	for _, input := range j.inputs() {
-		if j.Actions[input.Action].Reads {
-			continue
-		}
-		_, with := j.profile.best(input.Action).scripts()
-		immediate := with
-		immediate.Ending = Immediate
-		for _, script := range append(immediate.variations(thoroughVariations), with) {
-			for _, changes := range j.reference(script).Changes {
-				if (compare.Ignore{entry}).Abandoned(changes) > 0 {
-					return true
-				}
-			}
-		}
-	}
-	return false
 }
 
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.

@@ -185,10 +185,12 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 			return &o
 		}
 	}
-	if o := j.abandoning(got, diff); o != nil {
-		return o
+	for _, exemption := range []func(state.Changes, comparison) *order{j.abandoning, j.shuffling, j.restarting} {
+		if o := exemption(got, diff); o != nil {
+			return o
+		}
 	}
-	return j.shuffling(got, diff)
+	return nil
 }
 
 // Agrees reports whether the data of a reading looks like the data of a serial order. It tells a world that it need not

@@ -39,6 +39,12 @@ func marking(name, state string) route {
 	})
 }
 
+// claimWithFee has one effect and one response, however often it is sent.
+var claimWithFee = post("claim", func(s *shop, value string) Response {
+	claim.handle(s, value)
+	return successWith(`{"fee": 49}`)
+}).idempotent()
+
 func twoValuesAtOnce(request string) []plan.Step {
 	return []plan.Step{{Request: request}, {Request: request, Start: plan.Together, OtherValue: true}}
 }
@@ -49,6 +55,22 @@ var responseRows = []verdictRow{{
 	program: programOf(register), steps: twoValuesAtOnce("register"), end: twoPatients,
 	responses: got(patient("value-1", 2), patient("value-2", 2)),
 	want:      []found{{results.OverlappingResponses, plan.SawAccepted, "response to register.total"}},
+}, {
+	name:    "a concurrent commit explains no field that is the same in all serial orders",
+	program: programOf(register.responding(func(*shop) Response { return successWith(`{"fee": 49}`) })),
+	steps:   twoValuesAtOnce("register"), end: twoPatients,
+	responses: got(successWith(`{"fee": 98}`), successWith(`{"fee": 0}`)),
+	want:      []found{{results.NoSerialOrder, plan.SawAccepted, "response to register.fee"}},
+}, {
+	name:    "the response to a repeat may differ from the first",
+	program: programOf(claimWithFee), steps: two("claim", plan.Together, "claim"), end: claimed,
+	responses: got(successWith(`{"fee": 49}`), successWith(`{"fee": 7}`)),
+	want:      []found{{results.OverlappingResponses, plan.SawAccepted, "response to claim.fee"}},
+}, {
+	name:    "the response to a repeat must not have only zeros",
+	program: programOf(claimWithFee), steps: two("claim", plan.Together, "claim"), end: claimed,
+	responses: got(successWith(`{"fee": 49}`), successWith(`{"fee": 0}`)),
+	want:      []found{{results.NoSerialOrder, plan.SawAccepted, "response to claim.fee"}},
 }, {
 	name:    "a response must not have the other client's record",
 	program: programOf(register), steps: twoValuesAtOnce("register"), end: twoPatients,

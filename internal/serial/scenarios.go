@@ -240,6 +240,7 @@ func (l *lister) addJobs(t *trial) {
 		l.add(results.Job, results.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
 		var setup []int // that gives the job its work
 		if found.isOwn {
+			l.list[len(l.list)-1].Single = l.list[slices.Index(l.profile.allTrials(), t)].Opening // which it has alone
 			setup = union(t.setup, []int{t.action})
 			twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
 			l.add(results.Batch, results.SameTables, t.setup, append(twoRows, skips...)...)

@@ -192,7 +192,7 @@ func TestWhichScenariosAreListed(t *testing.T) {
 				if slices.Equal(sc.Steps, row.steps) {
 					got = listed(sc.Purpose, sc.Overlap)
 				}
-				if (sc.Single != "") != (sc.Purpose == results.Batch) {
+				if (sc.Single != "") != (sc.Purpose == results.Batch || sc.Purpose == results.Job) {
 					t.Errorf("%v has the purpose %d, and the single opening %q", sc.Scenario, sc.Purpose, sc.Single)
 				}
 			}

@@ -34,6 +34,7 @@ type injection struct {
 	// These are set for workload.Serial.
 	scenario   *results.Scenario
 	isBaseline bool
+	mayLoseJob bool   // its fault fails a write, or kills a process
 	key, line  string // see faults.RequestFault
 }
 

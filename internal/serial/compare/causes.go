@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -55,6 +56,7 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 			coversAll = false
 		}
 	}
+	p.foreign = foreignLetters(slices.Concat(slices.Collect(maps.Keys(varying)), ofVariations))
 	for _, word := range ofVariations {
 		delete(p.constant, word)
 	}
@@ -62,6 +64,19 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 		p.constant[word] = true
 	}
 	return p, coversAll
+}
+
+// foreignLetters returns pattern.foreign for some ids, so that a word such as "unavailable" does not pass for a number or
+// a UUID. The letters of hexadecimal numbers are never foreign, since a counter may take long to reach them.
+func foreignLetters(ids []string) (letters string) {
+	const enough = 15 // characters; so many in Base62 have both groups in all but 0.6% of cases
+	all := strings.Join(ids, "")
+	for _, group := range []string{"ghijklmnopqrstuvwxyz", "GHIJKLMNOPQRSTUVWXYZ"} {
+		if len(all) >= enough && !strings.ContainsAny(all, group) {
+			letters += group
+		}
+	}
+	return letters
 }
 
 // wordsOfTwins is samplesByWord for the original of a group and its twins, and also returns how many those are. It

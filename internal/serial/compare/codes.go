@@ -21,7 +21,7 @@ func (r reference) route() route { return route{r.from.column, r.to.column} }
 func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 	const shortest = 3
 	for _, word := range words(c.Value) {
-		if len(word) >= shortest && !r.constant[word] && strings.ContainsFunc(word, unicode.IsDigit) {
+		if len(word) >= shortest && !r.constant[word] {
 			codes = append(codes, state.Cell{Column: c.Column, Value: word, Path: c.Path})
 		}
 	}
@@ -29,6 +29,8 @@ func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 }
 
 func codesOf(r *Row) []state.Cell { return r.codes }
+
+func (v view) hasCodes() bool { return len(v.mentions(codesOf)) > 0 }
 
 // copies returns the references by codes. It leaves out a code that several rows of one column have.
 func (v view) copies() map[string][]reference {
@@ -75,34 +77,56 @@ func (m *Model) diffCodes(got, want view) []Difference {
 	return missingLinks(missing, got, want)
 }
 
-// learnCopies finds the routes on which the random bytes of a twin lead to another code, and all runs have the copy.
+// A copying is what the references have shown of one route.
+type copying struct {
+	codes map[string]bool
+	// isRandom says that a twin has had another code. IsBroken says that some run has lacked the copy.
+	isRandom, isBroken bool
+}
+
+// mayBeChance reports whether the copies could be a coincidence. Two random words out of a few may well be equal in some
+// runs, but hardly with three different values.
+func (c *copying) mayBeChance() bool {
+	const enough = 3
+	hasDigit := func(code string) bool { return strings.ContainsFunc(code, unicode.IsDigit) }
+	return len(c.codes) < enough && !slices.ContainsFunc(slices.Collect(maps.Keys(c.codes)), hasDigit)
+}
+
+// learnCopies finds the routes on which all runs copy a code.
 func (m *Model) learnCopies(groups []Group) {
-	copied, isBroken := make(map[route]bool), make(map[route]bool)
+	routes := make(map[route]*copying)
+	of := func(r reference) *copying {
+		if routes[r.route()] == nil {
+			routes[r.route()] = &copying{codes: make(map[string]bool)}
+		}
+		return routes[r.route()]
+	}
 	for _, g := range groups {
 		first := m.view(g.Runs[0], g.Runs[0])
-		copies := first.copies()
-		if len(copies) == 0 {
+		if !first.hasCodes() {
 			continue
 		}
+		inFirst := first.mentions(codesOf)
 		for i, run := range g.all() {
 			other := m.view(run, run)
 			if diffRows(other, first) != nil { // some work is not done yet
 				continue
 			}
-			for _, r := range missingCopies(other, first) {
-				isBroken[r.route()] = true
+			for _, r := range slices.Concat(missingCopies(other, first), missingCopies(first, other)) {
+				of(r).isBroken = true
 			}
-			if g.roleOf(i) != twin || g.IsReread {
-				continue
-			}
-			inTwin := other.mentions(codesOf)
-			for code, references := range copies {
+			for code, references := range other.copies() {
 				for _, r := range references {
-					copied[r.route()] = copied[r.route()] || inTwin[code] == nil
+					of(r).codes[code] = true
+					of(r).isRandom = of(r).isRandom || g.roleOf(i) == twin && inFirst[code] == nil
 				}
 			}
 		}
 	}
-	maps.DeleteFunc(copied, func(r route, is bool) bool { return !is || isBroken[r] })
-	m.copied = copied
+	m.copied = make(map[route]bool)
+	for r, c := range routes {
+		if c.isRandom && !c.isBroken && !c.mayBeChance() {
+			m.copied[r] = true
+		}
+	}
 }

@@ -1,11 +1,13 @@
 package compare
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
@@ -62,6 +64,52 @@ func TestHashLeadsToItsSecret(t *testing.T) {
 		right, wrong := summary(m.Diff(keys(2, 2), keys(0, 0))), summary(m.Diff(keys(2, 3), keys(0, 0)))
 		if right != "" || wrong != "link mail.key" {
 			t.Errorf("%s: the right key has the difference %q, and another one %q", name, right, wrong)
+		}
+	}
+}
+
+func TestCopyOfAWordNeedsThreeValues(t *testing.T) {
+	tour := func(couriers ...string) (runs []state.Changes) {
+		for _, name := range couriers {
+			first, second, _ := strings.Cut(name, " ")
+			text := fmt.Sprintf(`{"orders": [{"by": %q}], "tours": [{"by": %q}]}`, first, cmp.Or(second, first))
+			runs = append(runs, inRun(0, text))
+		}
+		return runs
+	}
+	for last, want := range map[string]string{"cyd": "link tours.by", "bob": ""} {
+		m := Learn(Options{Start: start}, []Group{{Runs: tour("ann", "bob"), Twins: tour(last)}})
+		if got := summary(m.Diff(tour("dan eve")[0], tour("ann")[0])); got != want {
+			t.Errorf("after ann, bob and %s, the difference is %q; want %q", last, got, want)
+		}
+	}
+}
+
+func TestTextBetweenTwoCodes(t *testing.T) {
+	receipt := func(text string) string { return `{"mail": [{"text": "Order $1` + text + ` PIN $2"}]}` }
+	right := receipt(" costs 49 EUR.")
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{withCodes(0, right)}, Twins: []state.Changes{withCodes(1, right)},
+	}})
+	for text, want := range map[string]string{
+		" costs 49 EUR.": "", " b costs 49 EUR.": "", " costs 0 EUR.": "mail.text", "": "mail.text",
+	} {
+		if got := summary(m.Diff(withCodes(2, receipt(text)), withCodes(0, right))); got != want {
+			t.Errorf("%q has the difference %q; want %q", text, got, want)
+		}
+	}
+}
+
+func TestWordIsNoIDOfAnotherAlphabet(t *testing.T) {
+	parcel := func(number string) string { return `{"t": [{"sku": "mug", "number": "` + number + `"}]}` }
+	for _, c := range []struct{ wanted, got, want string }{
+		{"$hex", "0123456789abcdef", ""},
+		{"$hex", "not_yet_available", "t.number"},
+		{"$hex", "NOT_YET_AVAILABLE", "t.number"},
+		{"x$hex", "not_yet_available", ""},
+	} {
+		if got := differences("{}", parcel(c.wanted), parcel(c.got), time.Second); got != c.want {
+			t.Errorf("%s in the place of %s has the difference %q; want %q", c.got, c.wanted, got, c.want)
 		}
 	}
 }

@@ -105,16 +105,30 @@ func counterpart(row *Row, others []*Row) (best int) {
 	if key := row.key(); key != "" {
 		return slices.IndexFunc(others, func(other *Row) bool { return other.key() == key })
 	}
-	best, fewest := -1, max(len(row.Masked)/2, 1)+1
+	best, fewest := -1, 0
 	for i, other := range others {
-		if n := len(row.Differing(other)); n < fewest || best < 0 && row.Table.Origin == state.Response {
-			best, fewest = i, n
+		columns := row.Differing(other)
+		isCloser := best < 0 || len(columns) < fewest
+		if isCloser && (row.isVersionOf(other, columns) || row.Table.Origin == state.Response) {
+			best, fewest = i, len(columns)
 		}
 	}
 	if best < 0 && row.IsEarlier() {
 		return slices.IndexFunc(others, func(other *Row) bool { return slices.Equal(other.before, row.before) })
 	}
 	return best
+}
+
+// isVersionOf reports whether a row shares at least half of its values with another, given the columns that differ.
+// The columns that it has gained need not count, such as a list of errors.
+func (r *Row) isVersionOf(other *Row, differing []string) bool {
+	if len(differing) <= max(len(r.Masked)/2, 1) {
+		return true
+	}
+	changed := slices.DeleteFunc(slices.Clone(differing), func(name string) bool {
+		return len(other.maskedValues(name)) == 0
+	})
+	return len(changed) < len(differing) && len(changed) <= len(other.Masked)/2
 }
 
 // repeats reports whether two rows are equal apart from numbers, such as a running balance.

@@ -10,7 +10,7 @@
 //   - They have to be equal apart from their times and ids, as in "invoices/….pdf".
 //   - A number has to change by the same amount.
 //   - A text has to have the same words, in any order.
-//   - Only the beginning and the end of a value have to be equal, which may both be empty. NULL is not a value.
+//   - Only the words that all values have in the same places have to be there, which may be none. NULL is not a value.
 //   - The cell is left out.
 //
 // The first two rules hold for whole columns. The others hold only for the kind of row in which a

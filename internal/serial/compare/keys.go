@@ -169,8 +169,8 @@ func (m *Model) RowWithKeys(table state.Table, row state.Row) state.Row {
 }
 
 func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
-	keyed := &state.Delta{Table: d.Table, Began: d.Began, HasDetourRows: d.HasDetourRows}
-	keyed.Name, keyed.Rows = nameWithKeys(d, isKey), nil
+	keyed := new(*d)
+	keyed.Name, keyed.Rows, keyed.Changes = nameWithKeys(d, isKey), nil, nil
 	convert := func(row state.Row) (state.Row, []int) {
 		row, from := row.WithKeys(func(object, field string) bool { return isKey(stem{scope: keyed.ID(), text: object}, field) })
 		_, hasPath := row.Value(pathColumn)

@@ -271,27 +271,34 @@ func (l *learner) ruleForCell(c cell, groups [][]sample) *rule {
 	r.hasVaried = l.ruleFor(idle, checked...).level != leftOut
 	r.pattern, _ = l.patternOf(groups)
 	if r.level == opaque {
-		r.head, r.tail = l.commonEnds(r.pattern, groups)
+		l.findCommonChunks(r, groups)
 		r.isNeverEmpty = !slices.ContainsFunc(slices.Concat(groups...), sample.hasEmptyValue)
 	}
 	return r
 }
 
-// commonEnds returns how many chunks all values of some samples have in common at their beginning, and at their end.
-func (l *learner) commonEnds(p pattern, groups [][]sample) (head, tail int) {
-	var all [][]string
+// findCommonChunks notes in an opaque rule which chunks all values of some samples have in common.
+func (l *learner) findCommonChunks(r *rule, groups [][]sample) {
+	var all, reversed [][]string
 	for _, s := range slices.Concat(groups...) {
 		for v := range s.values {
-			masked, _ := p.apply(v.text, l.Start)
+			masked, _ := r.apply(v.text, l.Start)
 			all = append(all, chunksOf(masked))
 		}
 	}
-	head = commonPrefix(all)
-	for i, chunks := range all {
-		all[i] = chunks[head:]
-		slices.Reverse(all[i])
+	r.head = commonPrefix(all)
+	for _, chunks := range all {
+		rest := slices.Clone(chunks[r.head:])
+		slices.Reverse(rest)
+		reversed = append(reversed, rest)
 	}
-	return head, commonPrefix(all)
+	r.tail = commonPrefix(reversed)
+	for i := r.head; i < len(all[0])-r.tail; i++ {
+		differs := func(chunks []string) bool { return len(chunks) != len(all[0]) || chunks[i] != all[0][i] }
+		if !slices.ContainsFunc(all, differs) {
+			r.between = append(r.between, all[0][i])
+		}
+	}
 }
 
 // commonPrefix returns how many items all lists begin with. There is at least one list.

@@ -25,6 +25,8 @@ type rule struct {
 	pattern
 	// head and tail are how many chunks at the beginning and at the end of an opaque value are compared all the same.
 	head, tail int
+	// between has the chunks that all values have in the same places between those.
+	between []string
 	// isNeverEmpty says that the empty text is no such value, as NULL is none.
 	isNeverEmpty bool
 	// hasVaried says that requests have left different values in a cell, and that an idle system leaves it alone.
@@ -43,6 +45,8 @@ type pattern struct {
 	constant map[string]bool
 	// Any other word is an id if it has at least idLength bytes. That is 0 if there are no ids.
 	idLength int
+	// foreign has letters that none of the ids has had, although they would have if their alphabet had them.
+	foreign string
 	// hasUnixTimes says that numbers have moved with the clock.
 	hasUnixTimes bool
 }
@@ -66,7 +70,7 @@ func (r *rule) mask(v value, start time.Time) (masked string, ids []string) {
 	if r.isNeverEmpty && v.text == "" {
 		return "", nil
 	}
-	if r.level == opaque && r.head+r.tail == 0 {
+	if r.level == opaque && r.head+r.tail+len(r.between) == 0 {
 		return Blank, nil
 	}
 	masked, ids = r.apply(v.text, start)
@@ -74,7 +78,7 @@ func (r *rule) mask(v value, start time.Time) (masked string, ids []string) {
 	case unordered:
 		return strings.Join(slices.Sorted(slices.Values(chunksOf(masked))), " "), ids
 	case opaque:
-		return withoutMiddle(masked, r.head, r.tail), nil
+		return r.withoutMiddle(masked), nil
 	}
 	return masked, ids
 }
@@ -88,7 +92,7 @@ func (p pattern) apply(text string, start time.Time) (masked string, ids []strin
 		case p.constant[word], isZeroTime(word), isZeroID(word):
 			continue
 		case p.isTime(word, start):
-		case p.idLength > 0 && len(word) >= p.idLength:
+		case p.idLength > 0 && len(word) >= p.idLength && !strings.ContainsAny(word, p.foreign):
 			ids = append(ids, word)
 		default:
 			continue
@@ -113,24 +117,33 @@ func chunksOf(text string) (all []string) {
 	return all
 }
 
-// withoutMiddle puts one Blank in the place of all between the first and the last chunks of a text. With a head of 2
-// and a tail of 1, "your code: 4821, thanks" becomes "your code…thanks".
-func withoutMiddle(text string, head, tail int) string {
+// withoutMiddle leaves of a text its first and its last chunks, and those that it should have between them. With a head
+// of 2 and a tail of 1, "your code: 4821, thanks" becomes "your code…thanks".
+func (r *rule) withoutMiddle(text string) string {
 	var starts, ends []int
 	for at, chunk := range chunks(text) {
 		starts, ends = append(starts, at), append(ends, at+len(chunk))
 	}
-	if len(starts) < head+tail {
+	if len(starts) < r.head+r.tail {
 		return text
 	}
 	before, after := "", ""
-	if head > 0 {
-		before = text[:ends[head-1]]
+	if r.head > 0 {
+		before = text[:ends[r.head-1]]
 	}
-	if tail > 0 {
-		after = text[starts[len(starts)-tail]:]
+	if r.tail > 0 {
+		after = text[starts[len(starts)-r.tail]:]
 	}
-	return before + Blank + after
+	found := 0
+	for _, chunk := range chunks(text[len(before) : len(text)-len(after)]) {
+		if found < len(r.between) && chunk == r.between[found] {
+			found++
+		}
+	}
+	if found == 0 {
+		return before + Blank + after
+	}
+	return before + Blank + strings.Join(r.between[:found], " ") + Blank + after
 }
 
 // isAmount reports whether a number has replaced another one.

@@ -23,6 +23,10 @@ type stamp struct {
 	rowSeen time.Time
 	// moved is how much later it is than the time that it has replaced, or 0.
 	moved time.Duration
+	// skipped is state.Delta.Skipped.
+	skipped time.Duration
+	// perSecond is the unit of a Unix time, or 0.
+	perSecond float64
 	// lacksDate says that the cell has only a time of day. The stamp is then on the day on which its run began.
 	lacksDate bool
 }
@@ -43,6 +47,27 @@ func (s stamp) explains(other stamp) bool {
 	if s.at.Equal(other.at) || s.isAsOldAs(other) {
 		return true
 	}
+	// Time that both runs have skipped is no delay. Both have read their clocks on the same side of it.
+	skipped := min(s.skipped, other.skipped)
+	if min(s.seen.Sub(s.began), other.seen.Sub(other.began)) < skipped { // one of the times is from before the steps
+		skipped = 0
+	}
+	return s.before(skipped).sharesConstant(other.before(skipped)) || s.after(skipped).sharesConstant(other.after(skipped))
+}
+
+// before and after narrow the moment at which a program has read its clock to one side of a skip.
+func (s stamp) before(skip time.Duration) stamp {
+	s.seen = s.seen.Add(-skip)
+	return s
+}
+
+func (s stamp) after(skip time.Duration) stamp {
+	s.began = s.began.Add(skip)
+	return s
+}
+
+// sharesConstant reports whether both runs may have added the same to their clocks.
+func (s stamp) sharesConstant(other stamp) bool {
 	for _, unit := range []time.Duration{0, time.Minute, time.Hour, 24 * time.Hour} {
 		if !s.isRoundedTo(unit) || !other.isRoundedTo(unit) {
 			break
@@ -111,6 +136,13 @@ func (s stamp) isPresent() bool {
 	return !s.at.Before(s.began.Add(-clockMargin)) && !s.at.After(s.seen.Add(clockMargin))
 }
 
+// IsRefreshed reports whether a run has replaced the only time in a column, which was past, by the present.
+func (r *Row) IsRefreshed(column string, start time.Time) bool {
+	value, _ := r.Raw.Value(column)
+	all := r.stamps(column, start)
+	return isTime(value, start) && len(all) == 1 && all[0].isPresent() && all[0].moved > 0
+}
+
 // stamps returns the times in a column of a row, the earliest first.
 func (r *Row) stamps(column string, start time.Time) []stamp {
 	all, known := r.parsed[column]
@@ -119,17 +151,18 @@ func (r *Row) stamps(column string, start time.Time) []stamp {
 	}
 	for _, i := range r.indexesOf(column) {
 		c, first := r.Raw[i], len(all)
-		s := stamp{began: r.Table.Began, seen: r.Table.Began}
+		s := stamp{began: r.Table.Began, seen: r.Table.Began, skipped: r.Table.Skipped}
 		if r.isWritten(c) {
 			s.seen = s.began.Add(r.seen[i])
 			s.rowSeen = s.began.Add(r.lastSeen)
 		}
 		for _, word := range words(c.Value) {
 			if at, ok := parseTime(word, start); ok {
-				s.at, s.lacksDate = at, false
+				number, _ := strconv.ParseFloat(word, 64)
+				s.at, s.lacksDate, s.perSecond = at, false, unitsPerSecond(number, start)
 				all = append(all, s)
 			} else if at, ok := parseTimeOfDay(word, s.began); ok {
-				s.at, s.lacksDate = at, true
+				s.at, s.lacksDate, s.perSecond = at, true, 0
 				all = append(all, s)
 			}
 		}
@@ -219,6 +252,10 @@ func (m *Model) unexplained(got, want []stamp, wantIsNew bool) time.Duration {
 		// Work that failed may have been put off to a time that has come since, while the wanted run did it at once.
 		wasAwaited := w.isPresent() && later > 0 && !g.at.After(g.rowSeen)
 		switch {
+		case g.perSecond > w.perSecond && w.perSecond > 0: // as when milliseconds stand for seconds
+			return math.MaxInt64
+		case g.perSecond < w.perSecond && g.perSecond > 0:
+			return time.Unix(0, 0).Sub(w.at)
 		case g.explains(w), g.movedAsFarAs(w), isRefreshed, wasAwaited:
 		case g.moved != 0 && w.moved != 0: // the earlier times may have been random
 			return g.moved - w.moved

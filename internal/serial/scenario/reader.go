@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/kernel"
@@ -42,6 +43,12 @@ func (r *run) readStart() time.Duration {
 	r.stored.Whole = compare.Ignore(r.Ignore).Repeats
 	r.stored.Aliases, r.results.Aliases = r.aliases, r.aliases
 	return r.world.Elapsed() - before
+}
+
+// noteSkipped tells the comparison of times how far the steps have skipped ahead.
+func (r *run) noteSkipped(steps []serial.Step) {
+	r.stored.Skipped = serial.Skipped(steps)
+	r.results.Skipped = r.stored.Skipped
 }
 
 // readStores reads the stores and the test's own state.

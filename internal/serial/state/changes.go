@@ -15,8 +15,10 @@ type Changes []*Delta
 type Delta struct {
 	Table
 	// Began is when the scenario began.
-	Began   time.Time
-	Changes []Change `json:",omitempty"`
+	Began time.Time
+	// Skipped is how much time the run has skipped to reach a job, if all that it does is on a fixed side of those skips.
+	Skipped time.Duration `json:",omitempty"`
+	Changes []Change      `json:",omitempty"`
 	// HasDetourRows says that a [Detour] has added some of Rows, which stand for earlier ones.
 	HasDetourRows bool `json:",omitempty"`
 }

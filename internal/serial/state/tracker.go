@@ -21,6 +21,8 @@ type Tracker struct {
 	Whole func(table string) bool
 	// Aliases has names and addresses that are replaced in all values, together with their ports.
 	Aliases map[string]string
+	// Skipped is for [Delta.Skipped].
+	Skipped time.Duration
 }
 
 type holder struct{ table, row int }
@@ -64,7 +66,7 @@ func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
 	all = Diff(t.start, s)
 	byID := make(map[string]*Delta)
 	for _, d := range all {
-		d.Began = t.began
+		d.Began, d.Skipped = t.began, t.Skipped
 		byID[d.ID()] = d
 	}
 	wanted := t.referredTo(all)

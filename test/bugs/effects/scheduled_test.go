@@ -252,3 +252,11 @@ func TestSkippedTimeEndsNoProcess(t *testing.T) {
 	leader(forEver).test(t, "")
 	leader(4*time.Minute).test(t, `^node leader returned an error: the lease is lost`)
 }
+
+// The only trace of the work is a timer, which no reading shows.
+func TestDelayedWorkThatAKillLoses(t *testing.T) {
+	shop{storm: onlyKills, order: func(db *database, key string) error {
+		time.AfterFunc(20*time.Hour, func() { db.retry(func(d *data) { d.ship(d.place(key)) }) })
+		return db.retry(func(d *data) { d.place(key) })
+	}}.test(t, `^partial effect: `)
+}

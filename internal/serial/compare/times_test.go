@@ -1,0 +1,48 @@
+package compare
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+func TestSkipToAJobIsNoDelay(t *testing.T) {
+	const day = 24 * time.Hour
+	// run has skipped 14 days, and has read its row some time after that.
+	run := func(number int, until, skipped, delay time.Duration) state.Changes {
+		tracker := state.NewTracker(nil, beginning(number))
+		tracker.Skipped = skipped
+		row := fmt.Sprintf(`{"t": [{"id": 1, "until": "$time(%v)"}]}`, until)
+		return tracker.Changes(tablesIn(number, row), beginning(number).Add(14*day+delay))
+	}
+	wanted := run(0, 17*day, 14*day, time.Second)
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{wanted}, Twins: []state.Changes{run(1, 17*day, 14*day, time.Second)},
+	}})
+	for _, c := range []struct {
+		name                  string
+		until, skipped, delay time.Duration
+		want                  string
+	}{
+		{"the same time", 17 * day, 14 * day, time.Minute, ""},
+		{"three days are added twice", 20 * day, 14 * day, time.Minute, "t.until"},
+		{"the job is three days late", 20 * day, 14 * day, 3 * day, ""},
+		{"a fault may have moved the work across the skip", 20 * day, 0, time.Minute, ""},
+	} {
+		if got := summary(m.Diff(run(2, c.until, c.skipped, c.delay), wanted)); got != c.want {
+			t.Errorf("%s: the difference is %q; want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestUnixTimeKeepsItsUnit(t *testing.T) {
+	link := func(expires int64) string { return fmt.Sprintf(`{"t": [{"id": 1, "expires": %d}]}`, expires) }
+	at := beginning(2)
+	for number, want := range map[int64]string{at.UnixMilli(): "", at.Unix(): "t.expires", at.UnixMicro(): "t.expires"} {
+		if got := differences("{}", `{"t": [{"id": 1, "expires": $unix}]}`, link(number), time.Second); got != want {
+			t.Errorf("%d in the place of milliseconds has the difference %q; want %q", number, got, want)
+		}
+	}
+}
