@@ -9,9 +9,9 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
-// A second bug may add a value or two to a known failure, and still keep each world within its limits. But it moves many
-// worlds in one direction, which chance does not. So a census counts the values in fixed worlds, with their faults, and
-// a later run compares each world with its own past.
+// A second bug may add a value or two to a known failure, and still keep each world within its
+// limits. But it moves many worlds in one direction, which chance does not. So a census counts the
+// values in fixed worlds, with their faults, and a later run compares each world with its own past.
 
 const (
 	// censusWorlds is how many worlds a census counts.

@@ -41,7 +41,8 @@ func TestCensusCountsTheValuesOfOneCheck(t *testing.T) {
 	if want := (Change{More: 33, Example: 62}); change != want {
 		t.Errorf("the change is %+v; want %+v", change, want)
 	}
-	if counts := TakeCensus(pool.Serial(func(pool.Task) *pool.Outcome { return nil }), failing("lost"), nil); counts != nil {
+	stopped := pool.Serial(func(pool.Task) *pool.Outcome { return nil })
+	if counts := TakeCensus(stopped, failing("lost"), nil); counts != nil {
 		t.Errorf("a stopped pool gives %v", counts)
 	}
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/compare"
 )
 
-// Time changes data too: sessions expire, and jobs delete old rows. A world that faults have delayed is at another point
-// of that than its reference. This file tells such differences from lost writes.
+// Time changes data too: sessions expire, and jobs delete old rows. A world that faults have
+// delayed is at another point of that than its reference. This file tells such differences from
+// lost writes.
 
 // deletedEarly returns the verdict on the first reading if all that was wrong there is in rows that live for only a few
 // minutes, such as one-time codes. The references have lost such rows by the stage of the later readings.
@@ -36,8 +37,9 @@ func (s *Spec) deletedEarly(h History) Verdict {
 	return v
 }
 
-// withoutAging leaves out the changes to earlier rows that time also brings without any request, as when a session
-// expires. A world that faults have delayed may get there before its reference does. The last reading still compares them.
+// withoutAging leaves out the changes to earlier rows that time also brings without any request, as
+// when a session expires. A world that faults have delayed may get there before its reference does.
+// The last reading still compares them.
 func (s *Spec) withoutAging(h History, findings []Finding) []Finding {
 	if !slices.ContainsFunc(marksIn(findings), mark.mayBeAging) {
 		return findings

@@ -42,8 +42,9 @@ func (s *Spec) withBlindSpots(h History, v Verdict) Verdict {
 	if h.LostLogin {
 		spots = append(spots, blindSpot{
 			difference: plan.Difference{How: plan.Message, Where: noLogin},
-			what:       "a fault has ended the client's login, so the GET requests and the final request have shown nothing",
-			remedy:     "Log in by HTTP.Send in Connect, with a request that works a second time too.",
+			what: "a fault has ended the client's login, " +
+				"so the GET requests and the final request have shown nothing",
+			remedy: "Log in by HTTP.Send in Connect, with a request that works a second time too.",
 		})
 	}
 	v.Findings = append(v.Findings, s.findingsOf(h, races, spots)...)
@@ -126,8 +127,9 @@ func (j *judge) unseenWrites() (spots []blindSpot) {
 		default:
 			spots = append(spots, blindSpot{
 				difference: plan.Difference{How: plan.Missing, Where: w.Store}, entry: w.Store,
-				what:   j.subject() + " leads to a write to " + w.Store + ", which Terrella can't read",
-				remedy: "Return that data from State. A queue, a cache or a lock counts through its effects, and needs no check.",
+				what: j.subject() + " leads to a write to " + w.Store + ", which Terrella can't read",
+				remedy: "Return that data from State. " +
+					"A queue, a cache or a lock counts through its effects, and needs no check.",
 			})
 		}
 	}
@@ -178,14 +180,16 @@ func (j *judge) missingChecks(h History) []blindSpot {
 		return []blindSpot{{
 			difference: plan.Difference{How: plan.Message, Where: noEffect},
 			what:       j.subject() + " changes nothing that is compared, so its loss would go unnoticed",
-			remedy:     "List a GET request that shows its effect, or return that from State. If it only reads, make it ReadOnly.",
+			remedy: "List a GET request that shows its effect, or return that from State. " +
+				"If it only reads, make it ReadOnly.",
 		}}
 	case t.works() && !h.Scenario.canCheckRecovery() && j.hasBackgroundWork(t):
 		return []blindSpot{{
 			difference: plan.Difference{How: plan.Message, Where: noRecoveryCheck},
 			what: "no listed request changes anything after " + j.subject() +
 				", so a worker that a fault has stopped for good would go unnoticed",
-			remedy: "Give the request a $value, so that it can be sent again, or list another one that reaches the same worker.",
+			remedy: "Give the request a $value, so that it can be sent again, " +
+				"or list another one that reaches the same worker.",
 		}}
 	}
 	return nil

@@ -27,7 +27,7 @@ func (j *judge) compareAttempts(got, want state.Changes) (all []compare.Differen
 	all = j.model.Diff(got, want)
 	var queues []string
 	for _, d := range all {
-		if mayNoteAttempt(d) && j.isQueue(d.Table()) {
+		if countsAttempt(d) && j.isQueue(d.Table()) {
 			queues = append(queues, d.Table().ID())
 		}
 	}
@@ -130,11 +130,6 @@ func (s *Spec) isDeletedInTheEnd(t *trial, table *state.Delta) bool {
 	explored := s.reference(with).Explored
 	hasRows := func(d *state.Delta) bool { return d.ID() == table.ID() && d.Written() != nil }
 	return explored != nil && !slices.ContainsFunc(explored[len(explored)-1].Changes, hasRows)
-}
-
-// mayNoteAttempt reports whether a new row has counted an attempt, or has only gained a text such as its last error.
-func mayNoteAttempt(d compare.Difference) bool {
-	return countsAttempt(d) || d.Columns != nil && !d.Got.IsEarlier() && onlyAdds(d)
 }
 
 // countsAttempt reports whether a new row has a higher count where the reference has 0 or 1.

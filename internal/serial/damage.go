@@ -52,7 +52,9 @@ func (j *judge) unnoticedDamage() (spots []blindSpot) {
 		if hasty.explaining(damaged, hasty.diff) == nil && j.explaining(damaged, j.diff) == nil {
 			continue
 		}
-		spot := blindSpot{remedy: "It can't be told from what varies without faults, or from what the program writes by itself."}
+		spot := blindSpot{
+			remedy: "It can't be told from what varies without faults, or from what the program writes by itself.",
+		}
 		if d.column == "" {
 			spot.difference = differencesOf(d.table.Name, nil, true)[0]
 			spot.what = fmt.Sprintf("if a row that %s changes in %s %s, the test passes", j.subject(), name, d.effect)
@@ -125,7 +127,8 @@ func (own ownership) damagesOf(table *state.Delta, c state.Change, row *compare.
 	}
 	for _, column := range columns {
 		if own.updates(table, c, column) {
-			all = append(all, damage{column: column, effect: "is lost", others: []state.Change{c.WithColumnOf(c.Before, column)}})
+			undone := c.WithColumnOf(c.Before, column)
+			all = append(all, damage{column: column, effect: "is lost", others: []state.Change{undone}})
 		}
 	}
 	return all

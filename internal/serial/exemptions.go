@@ -15,8 +15,8 @@ import (
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual
 // pace explains it. Others have files of their own: an error with the status 200 (responses.go), the
-// attempts of a job queue (bookkeeping.go), leases and caches (leases.go), what a start renews
-// (starts.go), the order of a map (varying.go), and age (aging.go).
+// attempts of a job queue (bookkeeping.go), leases and caches (leases.go), the order of a map
+// (varying.go), and age (aging.go).
 // For each exemption, there is a similar bug that must still fail, in package test/bugs/effects or
 // in aging_test.go.
 
@@ -112,18 +112,15 @@ func (j *judge) isReplayed(_ order, differences []compare.Difference) bool {
 	if !isRepeat || !j.concurrent() || !j.Actions[inputs[0].Action].Idempotent {
 		return false
 	}
-	return differences[0].Link == nil && !slices.ContainsFunc(differences, hasOnlyZeros)
+	return differences[0].Link == nil && !slices.ContainsFunc(differences, lacksAmount)
 }
 
-// hasOnlyZeros reports whether a response has fields, but none that is set. It does not show the request's effect.
-func hasOnlyZeros(d compare.Difference) bool {
-	if d.Got == nil {
-		return false
-	}
-	fields := slices.DeleteFunc(slices.Clone(d.Got.Raw), func(c state.Cell) bool {
-		return c.Column == callerColumn || c.Column == outcomeColumn || c.Column == state.Body
+// lacksAmount reports whether a response has a zero in the place of another number, as a placeholder has.
+func lacksAmount(d compare.Difference) bool {
+	return slices.ContainsFunc(d.Columns, func(column string) bool {
+		got := d.Got.Number(column)
+		return got != nil && got.Sign() == 0
 	})
-	return len(fields) > 0 && !slices.ContainsFunc(fields, func(c state.Cell) bool { return compare.IsSet(c.Value) })
 }
 
 // showsProgress holds if responses differ only in that they are ahead. A handler that is held up may

@@ -10,19 +10,6 @@ import (
 
 const cancelledOrder = "orders: item=value-1 status=cancelled"
 
-// starting returns a program whose second start gives a row some cells.
-func starting(cells string) program {
-	const first = "leader: id=api epoch=1 at=1999-12-31T00:00:00Z"
-	p := adjusted(programOf(buy), func(script Script, r *Reference) {
-		if script.Twin.Restart {
-			r.Restarts = 1
-			r.Changes[AfterSteps] = data{"leader: id=api " + cells}.since(data{first})
-		}
-	})
-	p.boot = func(s *shop) { s.add(first) }
-	return p
-}
-
 // harmlessRows have the differences that may pass, each with a similar one that must not.
 var harmlessRows = []verdictRow{{
 	name:    "a job queue may count more attempts, and note their errors",
@@ -31,34 +18,11 @@ var harmlessRows = []verdictRow{{
 	end:   data{stock(10), paidOrder, receipt, "jobs: id=value-1 state=done attempts=3 error=timeout"},
 	warns: "jobs.attempts",
 }, {
-	name:    "a job queue may note only its last error",
+	name:    "a new text in a job queue needs a further attempt",
 	program: programOf(buyWithQueue),
 	steps:   alone("buy"), responses: got(success200),
-	end:   data{stock(10), paidOrder, receipt, "jobs: id=value-1 state=done attempts=1 error=timeout"},
-	warns: "jobs.error",
-}, {
-	name:    "each start may renew a time and take the next number",
-	program: starting("epoch=2 at=2000-01-01T00:00:01Z"),
-	steps:   alone("buy"), responses: got(success200),
-	end: withRows(boughtOnce, "leader: id=api epoch=2 at=2000-01-01T00:00:01Z"),
-}, {
-	name:    "a number may count no more starts than there are faults",
-	program: starting("epoch=2 at=1999-12-31T00:00:00Z"),
-	steps:   alone("buy"), responses: got(success200),
-	end:  withRows(boughtOnce, "leader: id=api epoch=3 at=1999-12-31T00:00:00Z"),
-	want: []found{{results.NoSerialOrder, plan.SawAccepted, "leader.epoch"}}, ignore: []string{"leader.epoch"},
-}, {
-	name:    "a start excuses no column that it leaves alone",
-	program: starting("epoch=1 at=2000-01-01T00:00:01Z"),
-	steps:   alone("buy"), responses: got(success200),
-	end:  withRows(boughtOnce, "leader: id=api epoch=2 at=1999-12-31T00:00:00Z"),
-	want: []found{{results.NoSerialOrder, plan.SawAccepted, "leader.epoch"}}, ignore: []string{"leader.epoch"},
-}, {
-	name:    "a start may not put a time off",
-	program: starting("epoch=1 at=2000-02-01T00:00:00Z"),
-	steps:   alone("buy"), responses: got(success200),
-	end:  withRows(boughtOnce, "leader: id=api epoch=1 at=2000-02-01T00:00:00Z"),
-	want: []found{{results.NoSerialOrder, plan.SawAccepted, "leader.at"}},
+	end:  data{stock(10), paidOrder, receipt, "jobs: id=value-1 state=done attempts=1 blocked=sanctions"},
+	want: []found{{results.NoSerialOrder, plan.SawAccepted, "jobs.blocked"}}, ignore: []string{"jobs.blocked"},
 }, {
 	name:    "more attempts don't excuse a job that has failed",
 	program: programOf(buyWithQueue),

@@ -185,12 +185,10 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 			return &o
 		}
 	}
-	for _, exemption := range []func(state.Changes, comparison) *order{j.abandoning, j.shuffling, j.restarting} {
-		if o := exemption(got, diff); o != nil {
-			return o
-		}
+	if o := j.abandoning(got, diff); o != nil {
+		return o
 	}
-	return nil
+	return j.shuffling(got, diff)
 }
 
 // Agrees reports whether the data of a reading looks like the data of a serial order. It tells a world that it need not

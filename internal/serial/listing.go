@@ -24,8 +24,9 @@ type Request struct {
 	Handler string
 	// Status is 0 if it is not known.
 	Status int `json:",omitempty"`
-	// Code is the same for requests whose handlers have called servers and disks from the same lines. It is empty if
-	// there was no such call. It ends with the pattern of the request's route, if a router has told that; see suite.Code.
+	// Code is the same for requests whose handlers have called servers and disks from the same
+	// lines. It is empty if there was no such call. It ends with the pattern of the request's
+	// route, if a router has told that; see suite.Code.
 	Code string `json:",omitempty"`
 	// Effect is nil unless the script has asked for it, and the request has changed stored data.
 	Effect *Effect `json:",omitempty"`

@@ -23,7 +23,8 @@ func (j *judge) newOwnership(with []Script) ownership {
 	read := func(script Script) state.Changes { return j.model.WithKeys(j.reference(script).Changes[AfterHours]) }
 	j.need(without...)
 	return ownership{
-		model: j.model.WithIgnore(nil), idle: read(without[1]), cached: j.model.WithKeys(j.cachedIn(with[1], without[1])),
+		model: j.model.WithIgnore(nil),
+		idle:  read(without[1]), cached: j.model.WithKeys(j.cachedIn(with[1], without[1])),
 		first: read(with[0]), firstIdle: read(without[0]),
 	}
 }

@@ -67,7 +67,7 @@ var responseRows = []verdictRow{{
 	responses: got(successWith(`{"fee": 49}`), successWith(`{"fee": 7}`)),
 	want:      []found{{results.OverlappingResponses, plan.SawAccepted, "response to claim.fee"}},
 }, {
-	name:    "the response to a repeat must not have only zeros",
+	name:    "the response to a repeat must not have a zero in the place of an amount",
 	program: programOf(claimWithFee), steps: two("claim", plan.Together, "claim"), end: claimed,
 	responses: got(successWith(`{"fee": 49}`), successWith(`{"fee": 0}`)),
 	want:      []found{{results.NoSerialOrder, plan.SawAccepted, "response to claim.fee"}},

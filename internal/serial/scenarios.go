@@ -27,8 +27,8 @@ type Scenario struct {
 	Job string
 	// WorkSites write only for the sake of some request, and not while the system is idle.
 	WorkSites []Site
-	// Polls are the sites at which the goroutines that do such work look for it. They are set only if no final request can
-	// show that those goroutines have recovered.
+	// Polls are the sites at which the goroutines that do such work look for it. They are set only
+	// if no final request can show that those goroutines have recovered.
 	Polls []Site
 	// MayExit has the nodes whose processes end when time is skipped.
 	MayExit []string

@@ -105,7 +105,9 @@ func (e experiment) isDuration(value string) bool {
 		return true
 	}
 	first := e.same[0]
-	slow := e.valuesInAll([]Script{first.twin(Twin{Schedule: 1, Slow: true}), first.twin(Twin{Schedule: 2, Slow: true})})
+	slow := e.valuesInAll([]Script{
+		first.twin(Twin{Schedule: 1, Slow: true}), first.twin(Twin{Schedule: 2, Slow: true}),
+	})
 	return len(slow) == 1 && slow[0] != value
 }
 
@@ -174,7 +176,8 @@ func (j *judge) keepsOrder(script Script, d compare.Difference) bool {
 // varyingPlaces returns a finding for each of some places that a race changes, or whose cause is unknown.
 func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecked []blindSpot) {
 	for _, p := range places {
-		i := slices.IndexFunc(j.varied, func(same []Script) bool { return len(experiment{j, p, same}.valuesInAll(same)) > 1 })
+		variesIn := func(same []Script) bool { return len(experiment{j, p, same}.valuesInAll(same)) > 1 }
+		i := slices.IndexFunc(j.varied, variesIn)
 		if i < 0 {
 			continue
 		}
@@ -185,11 +188,13 @@ func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecke
 		case cause != unknownCause && e.accumulates():
 			unchecked = append(unchecked, blindSpot{
 				difference: differenceIn(p), entry: nameOf(p),
-				what: nameOf(p) + " is a sum of amounts that vary without faults, so a lost or repeated one would go unnoticed",
+				what: nameOf(p) + " is a sum of amounts that vary without faults, " +
+					"so a lost or repeated one would go unnoticed",
 			})
 		case cause != unknownCause:
 		case p.Column == "": // each number of rows has its own reference, so nothing is masked
-		case p.Table.Origin == state.Response, p.Table.Origin == state.Read && j.history.Scenario.Stored: // it is no write
+		case p.Table.Origin == state.Response: // it is no write
+		case p.Table.Origin == state.Read && j.history.Scenario.Stored: // it only shows one
 		default:
 			unchecked = append(unchecked, blindSpot{
 				difference: differenceIn(p), entry: nameOf(p),
@@ -221,7 +226,8 @@ func (j *judge) raceIn(p compare.Place, values []string) Finding {
 	case p.IsLink:
 		what = nameOf(p) + " refers to one row in one schedule, and to another row in another"
 	case p.Column == "":
-		what = fmt.Sprintf("the number of new rows in %s is %s in one schedule and %s in another", nameOf(p), one, other)
+		what = fmt.Sprintf("the number of new rows in %s is %s in one schedule and %s in another",
+			nameOf(p), one, other)
 		options = nil // an entry for the table would hide its ordinary rows too
 	}
 	return Finding{

@@ -54,7 +54,8 @@ func TestWorkerWhoseOnlyCallAlsoDoesTheWork(t *testing.T) {
 				r.EarlySites, r.WorkSites = []Site{handler}, append(r.WorkSites, row.late...)
 			}
 		})
-		if sc := complete(p.spec().Resolve(plan.Scenario{Steps: alone(row.route.Name)})); !slices.Equal(sc.Polls, row.polls) {
+		sc := complete(p.spec().Resolve(plan.Scenario{Steps: alone(row.route.Name)}))
+		if !slices.Equal(sc.Polls, row.polls) {
 			t.Errorf("%s: the polls are %v; want %v", row.name, sc.Polls, row.polls)
 		}
 	}

@@ -19,10 +19,10 @@ import (
 //		workload.System[*workload.HTTP]{Servers: []string{stack.URL("api")}, Connect: workload.ConnectHTTP},
 //		workload.Serial[*workload.HTTP]{Requests: []string{`POST /orders {"sku": "mug"}`, "GET /products"}})
 //
-// It compares the responses, the data of PostgreSQL, MySQL, SQLite and Redis, the objects in S3, mail, the requests to an
-// outside API, and what the listed GET requests return afterwards. It learns from runs without faults which values
-// are times and generated ids, in which state each request does its work, and which scheduled jobs follow it. The
-// properties are:
+// It compares the responses, the data of PostgreSQL, MySQL, SQLite and Redis, the objects in S3,
+// mail, the requests to an outside API, and what the listed GET requests return afterwards. It
+// learns from runs without faults which values are times and generated ids, in which state each
+// request does its work, and which scheduled jobs follow it. The properties are:
 //
 //   - "lost effect": an accepted request has no effect.
 //   - "duplicated effect": a request has an effect twice.

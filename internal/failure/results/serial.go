@@ -90,8 +90,8 @@ type Scenario struct {
 	HasJob bool `json:"hasJob,omitempty"`
 	// Opening is the same for scenarios whose worlds are the same until a fault begins.
 	Opening string `json:"opening"`
-	// Single is set for a batch, and for a job that works for its request. It is the opening of the scenario that has only
-	// its first request.
+	// Single is set for a batch, and for a job that works for its request. It is the opening of the
+	// scenario that has only its first request.
 	Single string `json:"single,omitempty"`
 	// Code is the same for scenarios that differ only in the data of their requests, and share it in the same way.
 	Code    string  `json:"code"`

@@ -59,7 +59,8 @@ func (s *testSearch) reportGrowth() {
 		o.Unaccept = file
 		s.t.Errorf("sim: %s: the known failure %s has grown\n"+
 			"Its check names more values than at the last update in %d of %d fixed worlds, and fewer in %d.\n"+
-			"Either a second bug has the same symptom, or the known one strikes more often. To accept that, update %s.\n"+
+			"Either a second bug has the same symptom, or the known one strikes more often.\n"+
+			"To accept that, update %s.\n"+
 			"This world has gained the most:\n    %s",
 			s.t.Name(), outside.Line(file), change.More, len(now), change.Fewer, filepath.ToSlash(s.baselineName()),
 			s.commandWith(o, search.CensusSeed(change.Example), ""))

@@ -76,7 +76,8 @@ func (r *Runner) UpdateLimits(s Sightings) {
 			continue
 		}
 		r.changeBaseline(func(b *baseline.File) { b.SetLimit(file, now) })
-		if !was.Includes(now) || search.ChangeOf(was.Census, now.Census).IsGrowth() { // it may have taken in a second bug
+		hasGrown := search.ChangeOf(was.Census, now.Census).IsGrowth()
+		if hasGrown || !was.Includes(now) { // it may have taken in a second bug
 			r.Warn(fmt.Sprintf("changed in %s: %s now covers more values",
 				filepath.ToSlash(r.baselineName()), outside.Line(file)))
 		}

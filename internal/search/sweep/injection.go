@@ -34,7 +34,7 @@ type injection struct {
 	// These are set for workload.Serial.
 	scenario   *results.Scenario
 	isBaseline bool
-	mayLoseJob bool   // its fault fails a write, or kills a process
+	mayHarmJob bool   // its fault gives a write an error, or kills a process
 	key, line  string // see faults.RequestFault
 }
 

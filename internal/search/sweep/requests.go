@@ -112,9 +112,9 @@ func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) 
 }
 
 // untilJob returns the world in which a fault that a request has survived is followed by the last job of that request.
-// The fault may have lost that job, in a queue or a timer that is not read.
+// The fault may have lost or repeated that job, in a queue or a timer that is not read.
 func (r *requestPlan) untilJob(in *injection, o *pool.Outcome) []*injection {
-	if in.scenario.Purpose != results.Alone || !in.mayLoseJob || in.depth != 1 {
+	if in.scenario.Purpose != results.Alone || !in.mayHarmJob || in.depth != 1 {
 		return nil
 	}
 	if !o.Passed() || slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {
@@ -193,7 +193,8 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 // aim gives an injection its fault, which is the depth-th of its world.
 func (in *injection) aim(f faults.RequestFault, depth int) {
 	in.fault, in.key, in.line, in.depth = f.SweptFault, f.Key, f.Line, depth
-	in.mayLoseJob = f.Effect == faults.ProcessKilled || f.Effect == faults.Fails && f.Writes
+	isError := f.Effect == faults.Fails || f.Effect == faults.ResponseLost
+	in.mayHarmJob = f.Effect == faults.ProcessKilled || isError && f.Writes
 	in.sites = []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
 }
 

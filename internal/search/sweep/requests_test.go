@@ -28,6 +28,7 @@ func TestFaultThatARequestSurvivesIsFollowedToItsLastJob(t *testing.T) {
 		follows bool
 	}{
 		{"a write fails", faults.Fails, results.Outcome{}, true},
+		{"a write loses its response", faults.ResponseLost, results.Outcome{}, true},
 		{"a process is killed", faults.ProcessKilled, results.Outcome{}, true},
 		{"a call stalls", faults.Stalled, results.Outcome{}, false},
 		{"the damage shows at once", faults.Fails, results.Outcome{Failure: new(results.Failure)}, false},

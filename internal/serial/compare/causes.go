@@ -66,8 +66,9 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 	return p, coversAll
 }
 
-// foreignLetters returns pattern.foreign for some ids, so that a word such as "unavailable" does not pass for a number or
-// a UUID. The letters of hexadecimal numbers are never foreign, since a counter may take long to reach them.
+// foreignLetters returns pattern.foreign for some ids, so that a word such as "unavailable" does
+// not pass for a number or a UUID. The letters of hexadecimal numbers are never foreign, since a
+// counter may take long to reach them.
 func foreignLetters(ids []string) (letters string) {
 	const enough = 15 // characters; so many in Base62 have both groups in all but 0.6% of cases
 	all := strings.Join(ids, "")

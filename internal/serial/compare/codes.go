@@ -19,9 +19,8 @@ func (r reference) route() route { return route{r.from.column, r.to.column} }
 
 // codesIn returns the words of a masked cell that may be codes.
 func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
-	const shortest = 3
 	for _, word := range words(c.Value) {
-		if len(word) >= shortest && !r.constant[word] {
+		if !r.constant[word] {
 			codes = append(codes, state.Cell{Column: c.Column, Value: word, Path: c.Path})
 		}
 	}
@@ -36,6 +35,7 @@ func (v view) hasCodes() bool { return len(v.mentions(codesOf)) > 0 }
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
 	for code, mentions := range v.mentions(codesOf) {
+		mentions = slices.Compact(mentions) // a text may have its code twice
 		columns := make(map[column]bool)
 		for _, m := range mentions {
 			columns[m.column] = true
@@ -84,12 +84,12 @@ type copying struct {
 	isRandom, isBroken bool
 }
 
-// mayBeChance reports whether the copies could be a coincidence. Two random words out of a few may well be equal in some
-// runs, but hardly with three different values.
+// mayBeChance reports whether the copies could be a coincidence. Two random words out of a few may
+// well be equal in some runs, but hardly with three different values.
 func (c *copying) mayBeChance() bool {
 	const enough = 3
-	hasDigit := func(code string) bool { return strings.ContainsFunc(code, unicode.IsDigit) }
-	return len(c.codes) < enough && !slices.ContainsFunc(slices.Collect(maps.Keys(c.codes)), hasDigit)
+	isOneOfMany := func(code string) bool { return len(code) > 2 && strings.ContainsFunc(code, unicode.IsDigit) }
+	return len(c.codes) < enough && !slices.ContainsFunc(slices.Collect(maps.Keys(c.codes)), isOneOfMany)
 }
 
 // learnCopies finds the routes on which all runs copy a code.

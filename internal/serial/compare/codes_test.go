@@ -36,7 +36,7 @@ func TestCodeStaysWhereTheReferencesCopyIt(t *testing.T) {
 		{"two rows draw one code", copied, strings.ReplaceAll(right, "$2", "$1"), ""},
 		{"the copies are mixed up", copied, parcels("$2", "$1"), "link parcels.text"},
 		{"a copy is drawn anew", copied, parcels("$1", "9876"), "link parcels.text"},
-		{"only one reference has the same value twice", Group{Runs: run(0, right), Twins: run(1, parcels("321", "654"))},
+		{"only one reference has the copies", Group{Runs: run(0, right), Twins: run(1, parcels("321", "654"))},
 			parcels("$2", "$1"), ""},
 		{"the values are not random", Group{Runs: append(run(0, right), run(1, right)...), Twins: run(0, right)},
 			parcels("$2", "$1"), ""},
@@ -45,6 +45,16 @@ func TestCodeStaysWhereTheReferencesCopyIt(t *testing.T) {
 		if got := summary(m.Diff(withCodes(2, c.got), withCodes(0, right))); got != c.want {
 			t.Errorf("%s: the difference is %q; want %q", c.name, got, c.want)
 		}
+	}
+}
+
+func TestCodeThatATextHasTwice(t *testing.T) {
+	right := parcels("$1 or $1", "$2")
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{withCodes(0, right)}, Twins: []state.Changes{withCodes(1, right)},
+	}})
+	if got := summary(m.Diff(withCodes(2, parcels("987 or 987", "$2")), withCodes(0, right))); got == "" {
+		t.Error("another code is no difference")
 	}
 }
 
@@ -60,7 +70,9 @@ func TestHashLeadsToItsSecret(t *testing.T) {
 			sum := sha256.Sum256([]byte(key(hashed)))
 			return inRun(0, fmt.Sprintf(`{"keys": [{"hash": %q}], "mail": [{"key": %q}]}`, write(sum[:]), key(told)))
 		}
-		m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{keys(0, 0)}, Twins: []state.Changes{keys(1, 1)}}})
+		m := Learn(Options{Start: start}, []Group{{
+			Runs: []state.Changes{keys(0, 0)}, Twins: []state.Changes{keys(1, 1)},
+		}})
 		right, wrong := summary(m.Diff(keys(2, 2), keys(0, 0))), summary(m.Diff(keys(2, 3), keys(0, 0)))
 		if right != "" || wrong != "link mail.key" {
 			t.Errorf("%s: the right key has the difference %q, and another one %q", name, right, wrong)

@@ -18,10 +18,11 @@
 // could hide a race, so the model lists each such [Place]. The elements of nested JSON count as
 // rows of their own (elements.go).
 //
-// A comparison has three passes. The first matches the masked rows (diff.go). The second looks behind the masks: a
-// time may differ only by what the delays of a run explain, and a value that the wanted run has replaced must have
-// been replaced (times.go). A list that was edited has to keep its order (order.go). In the third, each id has to lead
-// from the same row to the same row (links.go), and a short code has to be where the references have copied it (codes.go).
+// A comparison has three passes. The first matches the masked rows (diff.go). The second looks
+// behind the masks: a time may differ only by what the delays of a run explain, and a value that
+// the wanted run has replaced must have been replaced (times.go). A list that was edited has to
+// keep its order (order.go). In the third, each id has to lead from the same row to the same row
+// (links.go), and a short code has to be where the references have copied it (codes.go).
 //
 // The benchmarks measure how time and memory grow with the number of changed rows, and of elements in one row.
 package compare

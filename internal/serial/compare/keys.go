@@ -47,7 +47,8 @@ func (m *Model) learnKeys(groups []Group) []Group {
 	}
 	groups = slices.Clone(groups)
 	for i, g := range groups {
-		groups[i].Runs, groups[i].Twins, groups[i].Anew = m.allWithKeys(g.Runs), m.allWithKeys(g.Twins), m.WithKeys(g.Anew)
+		groups[i].Runs, groups[i].Twins = m.allWithKeys(g.Runs), m.allWithKeys(g.Twins)
+		groups[i].Anew = m.WithKeys(g.Anew)
 	}
 	return groups
 }
@@ -163,7 +164,9 @@ func (m *Model) addKeyed(table, d *state.Delta) *state.Delta {
 // RowWithKeys is like [Model.WithKeys] for one row of a table.
 func (m *Model) RowWithKeys(table state.Table, row state.Row) state.Row {
 	if len(m.keys) > 0 {
-		row, _ = row.WithKeys(func(object, field string) bool { return m.keys.isKey(stem{scope: table.ID(), text: object}, field) })
+		row, _ = row.WithKeys(func(object, field string) bool {
+			return m.keys.isKey(stem{scope: table.ID(), text: object}, field)
+		})
 	}
 	return row
 }
@@ -172,7 +175,9 @@ func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
 	keyed := new(*d)
 	keyed.Name, keyed.Rows, keyed.Changes = nameWithKeys(d, isKey), nil, nil
 	convert := func(row state.Row) (state.Row, []int) {
-		row, from := row.WithKeys(func(object, field string) bool { return isKey(stem{scope: keyed.ID(), text: object}, field) })
+		row, from := row.WithKeys(func(object, field string) bool {
+			return isKey(stem{scope: keyed.ID(), text: object}, field)
+		})
 		_, hasPath := row.Value(pathColumn)
 		switch {
 		case row == nil, keyed.Name == d.Name:

@@ -191,7 +191,8 @@ func (l *learner) addKeys(d *state.Delta, rows []*Row) {
 func (l *learner) learnColumns() {
 	samples := make(map[column][][]sample)
 	for _, p := range l.parts {
-		for c, own := range samplesOf(p, func(_ *Row, c state.Cell) (column, bool) { return column{p.table, c.Column}, true }) {
+		columnOf := func(_ *Row, c state.Cell) (column, bool) { return column{p.table, c.Column}, true }
+		for c, own := range samplesOf(p, columnOf) {
 			samples[c] = append(samples[c], own)
 		}
 	}

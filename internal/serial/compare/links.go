@@ -109,7 +109,8 @@ func (v view) references() (all []reference) {
 	return all
 }
 
-// hashesOf returns the usual ways to write the SHA-256 of a secret. It returns none for an id that is too short for one.
+// hashesOf returns the usual ways to write the SHA-256 of a secret. It returns none for an id that
+// is too short for one.
 func hashesOf(id string) []string {
 	const shortest = 16
 	if len(id) < shortest {
@@ -118,7 +119,9 @@ func hashesOf(id string) []string {
 	sum := sha256.Sum256([]byte(id))
 	digits := hex.EncodeToString(sum[:])
 	inBytea := "x" + digits // PostgreSQL begins with \x, and the backslash is no part of a word
-	return []string{digits, inBytea, base64.StdEncoding.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(sum[:])}
+	return []string{
+		digits, inBytea, base64.StdEncoding.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(sum[:]),
+	}
 }
 
 func referencesAmong(mentions []mention) (all []reference) {

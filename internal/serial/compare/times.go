@@ -52,7 +52,8 @@ func (s stamp) explains(other stamp) bool {
 	if min(s.seen.Sub(s.began), other.seen.Sub(other.began)) < skipped { // one of the times is from before the steps
 		skipped = 0
 	}
-	return s.before(skipped).sharesConstant(other.before(skipped)) || s.after(skipped).sharesConstant(other.after(skipped))
+	return s.before(skipped).sharesConstant(other.before(skipped)) ||
+		s.after(skipped).sharesConstant(other.after(skipped))
 }
 
 // before and after narrow the moment at which a program has read its clock to one side of a skip.
@@ -134,13 +135,6 @@ func (s stamp) isRoundedTo(unit time.Duration) bool { return s.truncate(s.at, un
 // isPresent reports whether a stamp may just say when its row was written.
 func (s stamp) isPresent() bool {
 	return !s.at.Before(s.began.Add(-clockMargin)) && !s.at.After(s.seen.Add(clockMargin))
-}
-
-// IsRefreshed reports whether a run has replaced the only time in a column, which was past, by the present.
-func (r *Row) IsRefreshed(column string, start time.Time) bool {
-	value, _ := r.Raw.Value(column)
-	all := r.stamps(column, start)
-	return isTime(value, start) && len(all) == 1 && all[0].isPresent() && all[0].moved > 0
 }
 
 // stamps returns the times in a column of a row, the earliest first.

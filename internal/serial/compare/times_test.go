@@ -40,7 +40,8 @@ func TestSkipToAJobIsNoDelay(t *testing.T) {
 func TestUnixTimeKeepsItsUnit(t *testing.T) {
 	link := func(expires int64) string { return fmt.Sprintf(`{"t": [{"id": 1, "expires": %d}]}`, expires) }
 	at := beginning(2)
-	for number, want := range map[int64]string{at.UnixMilli(): "", at.Unix(): "t.expires", at.UnixMicro(): "t.expires"} {
+	wanted := map[int64]string{at.UnixMilli(): "", at.Unix(): "t.expires", at.UnixMicro(): "t.expires"}
+	for number, want := range wanted {
 		if got := differences("{}", `{"t": [{"id": 1, "expires": $unix}]}`, link(number), time.Second); got != want {
 			t.Errorf("%d in the place of milliseconds has the difference %q; want %q", number, got, want)
 		}

@@ -22,9 +22,6 @@ var referenceSkips = [][]time.Duration{fewSkips[1:], {time.Hour, 115 * time.Minu
 // phase is how much later each variation sends its first request than the one before.
 const phase = 1370 * time.Millisecond
 
-// startTime is how long programs get to start again.
-const startTime = 10 * time.Second
-
 // A follower runs a script. Its variations differ in all that should not matter: the client that sends a
 // request, the moment at which pollers see it, and how often the state is read.
 type follower struct {
@@ -41,10 +38,6 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	ref.SetupError = setupError
 	ref.Began = r.stored.Began()
 	time.Sleep(lead + time.Duration(script.Delay())*phase)
-	if script.Twin.Restart {
-		ref.Restarts = r.inside.RestartPrograms()
-		time.Sleep(startTime)
-	}
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
 		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused

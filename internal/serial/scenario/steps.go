@@ -59,7 +59,8 @@ func (c *check) takeSteps(delay time.Duration) {
 	}
 	s.finish()
 	c.history.Calls = slices.Concat(s.calls...)
-	// An earlier fault may have put work off until after a skip, and a request that overtakes a job may count as before it.
+	// An earlier fault may have put work off until after a skip, and a request that overtakes a job
+	// may count as before it.
 	if s.known == 0 && steps[len(steps)-1].IsSkip() {
 		c.noteSkipped(steps)
 	}

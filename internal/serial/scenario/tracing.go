@@ -9,8 +9,9 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// A test's function State may show one server, and omit another. To tell, a run in which each message takes the same few
-// milliseconds reads it whenever a program begins a write. What has changed since is due to the write before.
+// A test's function State may show one server, and omit another. To tell, a run in which each
+// message takes the same few milliseconds reads it whenever a program begins a write. What has
+// changed since is due to the write before.
 
 // A tracedWrite is a call to a server that can't be read.
 type tracedWrite struct {

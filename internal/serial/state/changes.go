@@ -16,7 +16,8 @@ type Delta struct {
 	Table
 	// Began is when the scenario began.
 	Began time.Time
-	// Skipped is how much time the run has skipped to reach a job, if all that it does is on a fixed side of those skips.
+	// Skipped is how much time the run has skipped to reach a job, if all that it does is on a
+	// fixed side of those skips.
 	Skipped time.Duration `json:",omitempty"`
 	Changes []Change      `json:",omitempty"`
 	// HasDetourRows says that a [Detour] has added some of Rows, which stand for earlier ones.

@@ -118,8 +118,6 @@ type Serial interface {
 
 	// Targets returns the nodes of a storm that the test has not limited.
 	Targets() []api.Node
-	// RestartPrograms restarts those of them that run, and are no servers. It returns their number.
-	RestartPrograms() int
 	// Mark tells sweeps and reports how far the scenario has come.
 	Mark(faults.Phase)
 	// Watch is called after healing. Until StopWatching, a plan may have further faults, and a sweep can plan them.

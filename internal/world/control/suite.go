@@ -21,8 +21,8 @@ type Suite interface {
 	IsProgram(api.Node) bool
 	// StopsAt is called before each request, and reports whether the test has to stand still there.
 	StopsAt(id string) bool
-	// Variation is called when the runs of a pair part. It returns serial.Script.Sequences for a reference, or 0. Draw is
-	// different for each variation, and for each seed of other worlds.
+	// Variation is called when the runs of a pair part. It returns serial.Script.Sequences for a
+	// reference, or 0. Draw is different for each variation, and for each seed of other worlds.
 	Variation() (sequences int, draw uint64)
 	// Pair returns the world's requests, and Other the one of them that the test is not about to send, or nil. They are
 	// called after [Serial.Plan].

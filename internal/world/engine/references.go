@@ -163,7 +163,8 @@ func caseOfScript(script *serial.Script, c plan.Case) plan.Case {
 	}
 	seed := prng.Seed(0).Name("reference").Num(uint64(script.Variation)).Uint64()
 	return plan.Case{
-		Seed: cmp.Or(script.Seed, seed), Luck: uint64(script.Twin.Schedule), Given: true, Start: c.Start, Images: c.Images,
+		Seed: cmp.Or(script.Seed, seed), Luck: uint64(script.Twin.Schedule),
+		Given: true, Start: c.Start, Images: c.Images,
 	}
 }
 

@@ -129,16 +129,6 @@ func (c serialControl) Targets() (nodes []api.Node) {
 	return nodes
 }
 
-func (c serialControl) RestartPrograms() (count int) {
-	for _, n := range c.w.usualVictims() {
-		if n.Running() && !n.Server && !n.IsExternal() {
-			nodeOf(n).Restart()
-			count++
-		}
-	}
-	return count
-}
-
 func (c serialControl) Mark(phase faults.Phase) {
 	w, times := c.w, &c.w.serial.times
 	switch phase {

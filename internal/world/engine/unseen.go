@@ -77,7 +77,8 @@ func (s *stores) noteCall(c *site.Call) {
 
 func (s *stores) noteSite(c *site.Call) {
 	if _, path := site.Here(c.Kind); path.Key != "" { // otherwise a library calls for reasons of its own
-		s.eachWatch(func(w *callWatch) { w.sites[path.Key] = serial.Site{Key: path.Key, Text: path.Text, Task: path.Task} })
+		at := serial.Site{Key: path.Key, Text: path.Text, Task: path.Task}
+		s.eachWatch(func(w *callWatch) { w.sites[at.Key] = at })
 	}
 }
 
@@ -98,7 +99,8 @@ func (s *stores) noteUnseen(c *site.Call, caller *node.Node, isProgram bool) {
 		}
 	case c.Kind == site.Sync:
 		// SQLite also syncs the directory of its journal.
-		if !slices.ContainsFunc(serialControl{s.w}.databases(), func(d *sqlite.Database) bool { return d.Node == caller.Name }) {
+		isCallers := func(d *sqlite.Database) bool { return d.Node == caller.Name }
+		if !slices.ContainsFunc(serialControl{s.w}.databases(), isCallers) {
 			note(filesOf(caller), true)
 		}
 	case peer == nil || !s.isUnread(peer):

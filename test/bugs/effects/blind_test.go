@@ -7,6 +7,7 @@ import (
 	"fmt"
 	mathrand "math/rand/v2"
 	"net/http"
+	"os"
 	"runtime"
 	"slices"
 	"sync"
@@ -205,6 +206,49 @@ func TestWriteThatNobodyReads(t *testing.T) {
 	testNotes(t, `^unchecked write: POST /notes leads to a write to db`, false, logIn, "POST /notes?$value", "POST /login")
 }
 
+// serveAs starts a server that is none of the test's programs.
+func serveAs(w *sim.World, name string, h http.Handler) {
+	w.Node(name, func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", h) }).MarkExternal()
+}
+
+// The orders go to a fake, which is read. Only the further write decides the verdict.
+func TestWhichFurtherWritesAreUnchecked(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	log := func(syncs bool) {
+		if f, err := os.Create("log"); err == nil && syncs {
+			f.Sync()
+		}
+	}
+	for name, c := range map[string]struct {
+		write  func(key string)
+		expect string
+	}{
+		"a synced file":    {func(string) { log(true) }, `^unchecked write: .* the files of api`},
+		"an unsynced file": {func(string) { log(false) }, ""},
+		"a proxy":          {func(key string) { post("http://proxy/v1/charges", "Idempotency-Key", key) }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim.Config{Planted: c.expect != "", Expect: c.expect}.Test(t, func(w *sim.World) {
+				services.Fake(w, "http://pay.example")
+				serveAs(w, "proxy", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+					charge(r.Header.Get("Idempotency-Key"))
+				}))
+				w.Node("api", func(context.Context, *sim.Node) error {
+					return http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+						if c.write(r.URL.RawQuery); charge(r.URL.RawQuery) != nil {
+							w.WriteHeader(http.StatusServiceUnavailable)
+						}
+					}))
+				})
+				workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+					workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, Storm: onlyKills})
+			})
+		})
+	}
+}
+
 func TestStateThatOmitsAServer(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
@@ -212,10 +256,8 @@ func TestStateThatOmitsAServer(t *testing.T) {
 	for expect, showsPoints := range map[string]bool{"": true, `^unchecked write: .* a write to points`: false} {
 		sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
 			db, points := new(database), new(database)
-			w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
-			w.Node("points", func(context.Context, *sim.Node) error {
-				return http.ListenAndServe(":80", points)
-			}).MarkExternal()
+			serveAs(w, "db", db)
+			serveAs(w, "points", points)
 			points.transactions = append(points.transactions, func(d *data) { d.Stock = 1 })
 			w.Node("api", func(context.Context, *sim.Node) error {
 				return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

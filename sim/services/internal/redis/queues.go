@@ -8,7 +8,8 @@ import (
 // Delivery at least once is no bug, and a library counts attempts and names its workers. So a queue counts only through
 // the effects of its jobs.
 
-// libraryPrefixes begin the keys of asynq, rmq, taskq, Machinery, BullMQ, Resque and Celery, with their default settings.
+// libraryPrefixes begin the keys of asynq, rmq, taskq, Machinery, BullMQ, Resque and Celery, with
+// their default settings.
 var libraryPrefixes = []string{
 	"asynq:", "rmq::", "taskq:", "machinery_tasks", "bull:", "resque:", "_kombu.", "celery-task-meta-",
 }

@@ -21,8 +21,9 @@ import (
 // A store reads the keys of a server. It connects from the server's own node, where no fault is in the way, and uses
 // no script, since a server may forbid scripts.
 //
-// It leaves out the keys that count only through their effects: short-lived keys (package expiry) and queues (queues.go).
-// The others become tables (tables.go), one for each family of keys (family.go).
+// It leaves out the keys that count only through their effects: short-lived keys (package expiry)
+// and queues (queues.go). The others become tables (tables.go), one for each family of keys
+// (family.go).
 type store struct {
 	node    *sim.Node
 	port    string

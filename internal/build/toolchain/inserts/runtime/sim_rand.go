@@ -29,9 +29,9 @@ func simRand() (uint64, bool) {
 // simSetSalt gives the current world's programs other random numbers from now on, unless salt is 0.
 func simSetSalt(salt uint64) { simMustWorld("SetSalt").salt = salt }
 
-// simSalt returns the bits to flip in the number that the goroutine has just drawn for its program. The goroutine's own
-// numbers stay as they are, and so does the schedule. The order of maps counts as a part of that, so maps_rand flips the
-// bits back.
+// simSalt returns the bits to flip in the number that the goroutine has just drawn for its program.
+// The goroutine's own numbers stay as they are, and so does the schedule. The order of maps counts
+// as a part of that, so maps_rand flips the bits back.
 //
 //go:nosplit
 func simSalt() uint64 {
