@@ -34,7 +34,7 @@ type injection struct {
 	// These are set for workload.Serial.
 	scenario   *results.Scenario
 	isBaseline bool
-	mayHarmJob bool   // its fault gives a write an error, or kills a process
+	isAtWrite  bool   // see faults.RequestFault.Writes
 	key, line  string // see faults.RequestFault
 }
 

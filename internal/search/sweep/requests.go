@@ -111,25 +111,6 @@ func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) 
 	return append(list, r.untilJob(in, o)...)
 }
 
-// untilJob returns the world in which a fault that a request has survived is followed by the last job of that request.
-// The fault may have lost or repeated that job, in a queue or a timer that is not read.
-func (r *requestPlan) untilJob(in *injection, o *pool.Outcome) []*injection {
-	if in.scenario.Purpose != results.Alone || !in.mayHarmJob || in.depth != 1 {
-		return nil
-	}
-	if !o.Passed() || slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {
-		return nil // the job would only show the same damage again
-	}
-	for i, s := range slices.Backward(r.list) {
-		if s.Purpose == results.Job && s.Single == in.scenario.Opening {
-			later := r.injection(&r.list[i], max(in.rank, elsewhere))
-			later.fault, later.key, later.line, later.depth, later.sites = in.fault, in.key, in.line, in.depth, in.sites
-			return []*injection{later}
-		}
-	}
-	return nil
-}
-
 // awaitFault notes a line that writes as untested, unless it has been noted before.
 func (r *requestPlan) awaitFault(line, name string) {
 	if !r.tried[line] {
@@ -193,8 +174,7 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 // aim gives an injection its fault, which is the depth-th of its world.
 func (in *injection) aim(f faults.RequestFault, depth int) {
 	in.fault, in.key, in.line, in.depth = f.SweptFault, f.Key, f.Line, depth
-	isError := f.Effect == faults.Fails || f.Effect == faults.ResponseLost
-	in.mayHarmJob = f.Effect == faults.ProcessKilled || isError && f.Writes
+	in.isAtWrite = f.Writes
 	in.sites = []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
 }
 

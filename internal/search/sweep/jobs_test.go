@@ -41,8 +41,37 @@ func TestFaultThatARequestSurvivesIsFollowedToItsLastJob(t *testing.T) {
 		if (next != nil) != c.follows {
 			t.Errorf("if %s, %d worlds follow", c.name, len(next))
 		}
-		if next != nil && (next[0].scenario != &r.list[2] || next[0].fault.Effect != c.effect) {
+		if next != nil && (!slices.Equal(next[0].scenario.Steps, list[2].Steps) || next[0].fault.Effect != c.effect) {
 			t.Errorf("if %s, the next world has the steps %v", c.name, next[0].scenario.Steps)
+		}
+	}
+}
+
+func TestOnlyRepeatsOfOneRequestAreFollowedToItsJob(t *testing.T) {
+	first, skip := plan.Step{Request: "POST /trials"}, plan.Step{Skip: 1}
+	job := results.Scenario{Scenario: plan.Scenario{Steps: []plan.Step{first, skip}}, Purpose: results.Job, Single: "a"}
+	for _, c := range []struct {
+		name    string
+		purpose results.Purpose
+		second  plan.Step
+		follows bool
+	}{
+		{"a retry", results.WithRetry, plan.Step{Request: first.Request, Start: plan.Retry}, true},
+		{"a double click", results.Race, plan.Step{Request: first.Request, Start: plan.Overtaking}, true},
+		{"another value", results.Race, plan.Step{Request: first.Request, OtherValue: true}, false},
+		{"another request", results.Race, plan.Step{Request: "POST /cancel", Start: plan.Overtaking}, false},
+		{"a batch", results.Batch, plan.Step{Request: first.Request, Start: plan.Next}, false},
+	} {
+		r := newRequestPlan(1, []results.Scenario{job})
+		steps := plan.Scenario{Steps: []plan.Step{first, c.second}}
+		in := r.injection(&results.Scenario{Scenario: steps, Purpose: c.purpose, Opening: "a"}, atWrite)
+		in.aim(faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Fails}, Writes: true}, 1)
+		next := r.untilJob(in, new(pool.Outcome))
+		if (next != nil) != c.follows {
+			t.Errorf("after %s, %d worlds follow", c.name, len(next))
+		}
+		if next != nil && !slices.Equal(next[0].world.Scenario.Steps, []plan.Step{first, c.second, skip}) {
+			t.Errorf("after %s, the next world has the steps %v", c.name, next[0].world.Scenario.Steps)
 		}
 	}
 }
