@@ -29,36 +29,39 @@ func CensusSeed(world int) uint64 { return uint64(world) + 1 }
 type census struct {
 	pool  pool.Pool
 	known *results.Failure
-	// seen has one failure for each key so far. The worlds go past all of them.
-	seen []*results.Failure
+	// seen has the first run with each key of a failure. The worlds go past all of those.
+	seen []*pool.Outcome
 }
 
-// count returns how many values the check names in one world. It is not ok if the pool has been stopped.
+// count returns how many values the check names in one world. It is not ok if no further world can run.
 func (c *census) count(world int) (values int, ok bool) {
 	t := pool.Task{Case: plan.Case{Seed: CensusSeed(world)}}
-	for _, f := range c.seen {
-		t = waiving(t, results.Waiver{Key: f.Key, GoesOn: true})
+	for _, first := range c.seen {
+		t = waiving(t, results.Waiver{Key: first.Failure.Key, GoesOn: true})
 	}
 	o := pool.Run(c.pool, t)
 	if o == nil {
 		return 0, false
 	}
 	if o.Failure != nil && !isWaived(t, o.Failure.Key) && len(c.seen) < maxAccepted {
-		c.seen = append(c.seen, o.Failure)
+		if c.seen = append(c.seen, o); o.SpoilsProcess() {
+			return 0, false
+		}
 		return c.count(world)
 	}
 	var named results.Values
-	for _, f := range c.seen {
-		if samebug.FailSameCheck(c.known, f) {
+	for _, first := range c.seen {
+		if f := first.Failure; samebug.FailSameCheck(c.known, f) {
 			named = named.With(o.Waived[f.Key].Without(wordsOf(f)))
 		}
 	}
 	return len(named), true
 }
 
-// TakeCensus returns how many values the check of a known failure names in each world of the census. Given an earlier
-// census, it goes only as far as that can show growth. It returns nil if the pool is stopped.
-func TakeCensus(p pool.Pool, known *results.Failure, earlier []int) (counts []int) {
+// TakeCensus returns how many values the check of a known failure names in each world of the
+// census. Given an earlier census, it goes only as far as that can show growth. The counts are nil
+// if it is cut short. It also returns a failing run for each check that it has gone past.
+func TakeCensus(p pool.Pool, known *results.Failure, earlier []int) (counts []int, met []*pool.Outcome) {
 	c := census{pool: p, known: known}
 	for world := range censusWorlds {
 		if earlier != nil && world == quietWorlds && ChangeOf(earlier, counts).More == 0 {
@@ -66,11 +69,11 @@ func TakeCensus(p pool.Pool, known *results.Failure, earlier []int) (counts []in
 		}
 		n, ok := c.count(world)
 		if !ok {
-			return nil
+			return nil, c.seen
 		}
 		counts = append(counts, n)
 	}
-	return counts
+	return counts, c.seen
 }
 
 // A Change says how the worlds of a census differ from those of an earlier one.

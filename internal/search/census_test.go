@@ -26,23 +26,27 @@ func losing(runs *int, count func(seed uint64) int) pool.Serial {
 func TestCensusCountsTheValuesOfOneCheck(t *testing.T) {
 	runs := 0
 	worlds := losing(&runs, func(seed uint64) int { return int(seed % 3) })
-	counts := TakeCensus(worlds, failing("lost"), nil)
+	counts, met := TakeCensus(worlds, failing("lost"), nil)
+	if len(met) != 2 || met[0].Failure.Message != "late again" {
+		t.Errorf("it has met %d checks; want the unrelated one, and its own", len(met))
+	}
 	if len(counts) != censusWorlds || !slices.Equal(counts[:4], []int{1, 2, 0, 1}) {
 		t.Fatalf("the census is %v", counts)
 	}
 	if want := censusWorlds + 2; runs != want {
 		t.Errorf("it took %d runs; want %d, which is one more for each check", runs, want)
 	}
-	if again := TakeCensus(worlds, failing("lost"), counts); !slices.Equal(again, counts[:quietWorlds]) {
+	if again, _ := TakeCensus(worlds, failing("lost"), counts); !slices.Equal(again, counts[:quietWorlds]) {
 		t.Errorf("the same worlds are counted again as %v", again)
 	}
 	grown := losing(&runs, func(seed uint64) int { return int(seed%3 + seed%2 + seed/63*5) })
-	change := ChangeOf(counts, TakeCensus(grown, failing("lost"), counts))
+	later, _ := TakeCensus(grown, failing("lost"), counts)
+	change := ChangeOf(counts, later)
 	if want := (Change{More: 33, Example: 62}); change != want {
 		t.Errorf("the change is %+v; want %+v", change, want)
 	}
 	stopped := pool.Serial(func(pool.Task) *pool.Outcome { return nil })
-	if counts := TakeCensus(stopped, failing("lost"), nil); counts != nil {
+	if counts, _ := TakeCensus(stopped, failing("lost"), nil); counts != nil {
 		t.Errorf("a stopped pool gives %v", counts)
 	}
 }

@@ -22,6 +22,8 @@ type Bug struct {
 	// File names an accepted bug. Limit says which values it may name in one world.
 	File  string
 	Limit results.Limit
+	// Plan is the case of that file.
+	Plan plan.Case
 	// Twins, unless it is nil, limits a bug that needs no fault to the values that it names without faults.
 	Twins *Twins
 	// NewSteady, unless it is nil, returns what [NewSteadyValues] does. The bug covers none of those values.

@@ -182,8 +182,17 @@ func (b Bug) hitsIn(o *pool.Outcome) []faults.Hit {
 	if hits == nil && b.Relocate != nil {
 		hits = hitsWithin(b.Relocate(), o)
 	}
+	if hits == nil && b.isOwnWorld(o.Case) { // a window may lack the very call that its fault has met, as in a shutdown
+		isOther := func(hit faults.Hit) bool { return !b.Cause.Matches(hit.Fault) || hit.At > o.Failure.At }
+		hits = append(hits, slices.DeleteFunc(slices.Clone(o.Hits), isOther)...)
+	}
 	slices.SortStableFunc(hits, func(a, b faults.Hit) int { return cmp.Compare(a.At, b.At) })
 	return hits
+}
+
+// isOwnWorld reports whether a case has the seed and the faults of the bug's file.
+func (b Bug) isOwnWorld(c plan.Case) bool {
+	return c.Given && c.Seed == b.Plan.Seed && slices.Equal(faults.Texts(c.Faults), faults.Texts(b.Plan.Faults))
 }
 
 func hitsWithin(cause *plan.Cause, o *pool.Outcome) (hits []faults.Hit) {

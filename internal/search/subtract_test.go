@@ -72,6 +72,9 @@ func TestSubtract(t *testing.T) {
 		}
 	}
 	storm := []faults.Fault{at("kill", "ack"), at("pause", "recovery")}
+	saved, ofOtherSeed := lostAfter("commit"), lostAfter("commit")
+	saved.Plan = plan.Case{Given: true, Faults: storm}
+	ofOtherSeed.Plan = plan.Case{Seed: 7, Given: true, Faults: storm}
 
 	for _, c := range []struct {
 		name  string
@@ -83,6 +86,8 @@ func TestSubtract(t *testing.T) {
 		{"the known bug", lostAfter("ack"), lostIf("ack"), true, ""},
 		{"an edit has moved it", moved, lostIf("ack"), true, ""},
 		{"another window", lostAfter("commit"), lostIf("ack"), false, "lost"},
+		{"another window, in the world of its own file", saved, lostIf("ack"), true, ""},
+		{"another window, with the faults of its own file", ofOtherSeed, lostIf("ack"), false, "lost"},
 		{"a bug in the recovery from the known fault", lostAfter("ack"), lostIf("ack", "recovery"), false, "lost"},
 		{"a second bug with the same symptom", lostAfter("ack"), lostIf(), true, "lost"},
 		{"a bug whose cause is not known", Bug{Failure: failing("lost")}, lostIf(), false, "lost"},

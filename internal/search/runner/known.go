@@ -138,6 +138,7 @@ func (p *withoutKnown) runAndNoteValues(t pool.Task) *pool.Outcome {
 func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 	bug := search.Bug{Failure: results.FailureIn(file), IsAccepted: true, NeedsNoFault: file.Cause == nil}
 	bug.File, bug.Limit = name, p.limitOf(name)
+	bug.Plan, _ = file.Plan.Case() // was read already
 	bug.Relocate = func() *plan.Cause {
 		if _, done := p.moved[name]; !done {
 			p.moved[name] = accept.Relocate(file, p.runAsItIs)

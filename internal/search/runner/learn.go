@@ -81,7 +81,13 @@ func (s *testSearch) addKnown(name string) bool {
 		return false
 	}
 	title := report.Title(results.FailureIn(f))
-	s.changeBaseline(func(b *baseline.File) { b.AddFailure(title, name) })
+	s.changeBaseline(func(b *baseline.File) {
+		b.AddFailure(title, name)
+		if accept.NeedsNoFault(f) { // if the update ends before it knows the limits, the entry must not cover all
+			b.SetLimit(name, results.Limit{Count: 1})
+		}
+	})
+	s.added = append(s.added, name)
 	s.hasLearned = true
 	s.Warn(fmt.Sprintf("added to %s: %s", filepath.ToSlash(s.baselineName()), outside.Line(title)))
 	return true

@@ -34,6 +34,7 @@ type Runner struct {
 
 	scenarioSeed *uint64        // of the sweep of workload.Serial, or nil
 	baseline     *baseline.File // may be nil
+	added        []string       // the failure files that this run has listed in the baseline
 
 	console  *console
 	host     *host

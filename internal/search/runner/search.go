@@ -39,6 +39,7 @@ type testSearch struct {
 	acceptedSaved results.AcceptedCounts
 
 	captured capturedVariables
+	census   *census
 	recheck  *recheck
 	progress progress
 	sum      report.Sum
@@ -83,6 +84,10 @@ func (r *Runner) newSearch() *testSearch {
 		s.scenarios = s.newScenarios()
 		s.own = append(s.own, s.scenarios)
 	}
+	s.census = &census{Runner: r}
+	if r.options.Seed == nil && !r.options.SweepOnly {
+		s.own = append(s.own, s.census)
+	}
 	s.recheck = &recheck{branches: r.host.branches}
 	s.own = append(s.own, s.recheck)
 	return s
@@ -124,7 +129,9 @@ func (s *testSearch) run() (isDone bool) {
 
 	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
-	s.UpdateLimits(Sightings{Worlds: s.sum.Worlds, Met: s.sum.Accepted, Saved: s.acceptedSaved})
+	s.UpdateLimits(Sightings{
+		Worlds: s.sum.Worlds, Met: s.sum.Accepted, Saved: s.acceptedSaved, Census: s.census.counts,
+	})
 	isUpdated := s.finishUpdate()
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
 		s.last, unreported = *s.found[0].world, true
@@ -157,7 +164,7 @@ func (s *testSearch) run() (isDone bool) {
 	s.summarize(time.Since(began))
 	s.repeatElsewhere(s.sample)
 	s.reportUnreached()
-	s.reportGrowth()
+	s.census.report()
 	s.reportGaps()
 	s.object()
 	return true

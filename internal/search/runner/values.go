@@ -26,6 +26,8 @@ type Sightings struct {
 	IsExhaustive bool
 	// Met counts the failures in those worlds, and Saved those in the runs of the test's saved files.
 	Met, Saved results.AcceptedCounts
+	// Census has the counts that the search has taken, by the files of their failures.
+	Census map[string][]int
 }
 
 const (
@@ -65,11 +67,9 @@ func (r *Runner) UpdateLimits(s Sightings) {
 			}
 		}
 		if now.Count > 0 {
-			now.Steady = steady()[file]
-		}
-		if now.Count > 0 && file == faultless && !s.IsExhaustive {
-			if now.Census = r.takeCensus(file, nil); now.Census == nil {
-				return
+			now.Steady, now.Census = steady()[file], was.Census
+			if counts := s.Census[file]; counts != nil {
+				now.Census = counts
 			}
 		}
 		if now.Equal(was) {
@@ -77,7 +77,7 @@ func (r *Runner) UpdateLimits(s Sightings) {
 		}
 		r.changeBaseline(func(b *baseline.File) { b.SetLimit(file, now) })
 		hasGrown := search.ChangeOf(was.Census, now.Census).IsGrowth()
-		if hasGrown || !was.Includes(now) { // it may have taken in a second bug
+		if !slices.Contains(r.added, file) && (hasGrown || !was.Includes(now)) { // it may have taken in a second bug
 			r.Warn(fmt.Sprintf("changed in %s: %s now covers more values",
 				filepath.ToSlash(r.baselineName()), outside.Line(file)))
 		}

@@ -72,7 +72,7 @@ func (f *failure) values() results.Values {
 	if stated != nil && f.args == nil { // the words are ours
 		return stated
 	}
-	return stated.With(results.ValuesIn(cmp.Or(f.gist, f.Message)))
+	return stated.With(results.ValuesIn(strings.TrimPrefix(cmp.Or(f.gist, f.Message), f.ours)))
 }
 
 // signature returns that of the world's failure. The world has ended.

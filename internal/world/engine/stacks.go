@@ -52,10 +52,12 @@ func waits(all []trace.Goroutine) string {
 // failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung
 // for at least half of that time, the failure is one of stuck work. It reports whether the world may go on.
 func (w *World) failToCome(name, message string, err error, within time.Duration, at plan.Site) (goesOn bool) {
-	f := &failure{
-		Failure: results.Failure{Property: name, Message: unlabelled(message), Site: at},
-		args:    []any{err},
+	f := &failure{Failure: results.Failure{Property: name, Site: at}, args: []any{err}, ours: message}
+	if err != nil {
+		f.ours += ": "
+		message = fmt.Sprintf("%s%v", f.ours, err)
 	}
+	f.Message = unlabelled(message)
 	kernel.Unmarked(0, func() {
 		all := w.nodes.Goroutines(kernel.Stacks())
 		f.stack, f.Stuck = []byte(waits(all)), w.hangs(all, within)

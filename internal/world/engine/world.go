@@ -334,7 +334,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			return
 		}
 		if waited() >= patience {
-			if !w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), err, patience, at) {
+			if !w.failToCome(name, fmt.Sprintf("did not come true within %v", within), err, patience, at) {
 				w.endAtFailure()
 			}
 			return
@@ -456,6 +456,7 @@ type failure struct {
 	args     []any    // of which the user's code has made the message
 	differs  string   // what differs from a serial order, without values
 	gist     string   // the message without its data
+	ours     string   // the beginning of the message, which names no value
 	named    []string // the values in that data
 	file     string   // of the site, if the signature needs its line
 	goesOn   bool     // see results.Waiver.GoesOn
