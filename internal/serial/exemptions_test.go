@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -97,6 +98,17 @@ var harmlessRows = []verdictRow{{
 	program: programOf(buy).withHeartbeat(),
 	steps:   alone("buy"), responses: got(success200),
 	end: withRows(boughtOnce, "workers: id=second seen=2000-01-01T00:01:00Z"),
+}, {
+	name: "a table is compared if the GET requests renew it",
+	program: adjusted(programOf(buy, getStock).withHeartbeat(), func(_ Script, r *Reference) {
+		others := slices.DeleteFunc(slices.Clone(r.Changes[AfterMinutes]), func(d *state.Delta) bool {
+			return d.Name == "workers"
+		})
+		renewed := data{"workers: id=first seen=2000-01-01T00:08:00Z"}
+		r.Again = append(others, renewed.since(data{"workers: id=first seen=2000-01-01T00:00:00Z"})[1:]...)
+	}),
+	steps: alone("buy"), responses: got(success200), end: boughtOnce,
+	want: []found{{results.NoSerialOrder, plan.SawAccepted, "-workers"}},
 }, {
 	name:    "a table of heartbeats is compared if a request changes it",
 	program: programOf(buy.also(func(s *shop, value string) { s.add("workers: id=" + value) })).withHeartbeat(),

@@ -73,8 +73,30 @@ func (s *Spec) findLeases(p *profile) {
 			note(s.explore(p, t).with...)
 		}
 	}
-	p.leases = slices.DeleteFunc(distinct(renewed), func(table string) bool { return slices.Contains(others, table) })
+	p.leases = slices.DeleteFunc(distinct(renewed), func(table string) bool {
+		return slices.Contains(others, table) || s.isRenewedByReads(p, table)
+	})
 	s.options.Ignore = slices.Concat(s.options.Ignore, p.leases)
+}
+
+// isRenewedByReads reports whether a table changes whenever the GET requests are sent once more, as a
+// user's last login does. A lease is renewed by the clock, which meets that moment only by chance.
+func (s *Spec) isRenewedByReads(p *profile, table string) bool {
+	cells := func(reading state.Changes) (all state.Row) {
+		for _, d := range reading {
+			if d.Name == table {
+				all = slices.Concat(all, slices.Concat(d.Written()...))
+			}
+		}
+		return all
+	}
+	for _, same := range p.scripts {
+		r := s.reference(same[len(same)-1])
+		if r.Again == nil || slices.Equal(cells(r.Changes[AfterMinutes]), cells(r.Again)) {
+			return false
+		}
+	}
+	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Reads })
 }
 
 // OnlyRenews reports whether a change has done no more than renew some times of a row. It was read

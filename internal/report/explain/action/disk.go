@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
@@ -123,6 +124,9 @@ func (d *disks) lose(e *trace.Event) (known bool) {
 	if delete(d.unsynced, f); !isName {
 		return known
 	}
+	if d.loseBelow(e) {
+		return true
+	}
 	for _, a := range slices.Backward(d.renames[file{e.Node, path.Dir(e.Subject)}]) {
 		switch {
 		case a.File == e.Subject && !a.Lost():
@@ -136,6 +140,24 @@ func (d *disks) lose(e *trace.Event) (known bool) {
 		a.UndoneAt, a.Result = e.At, "lost in the crash: its directory was not synced"
 	}
 	return d.latest[f] != nil
+}
+
+// loseBelow marks the writes to the files of a directory that a crash has taken, and reports whether
+// there are any.
+func (d *disks) loseBelow(e *trace.Event) (known bool) {
+	for f, latest := range d.latest {
+		if latest == nil || f.node != e.Node || !strings.HasPrefix(f.name, e.Subject+"/") {
+			continue
+		}
+		for _, a := range append(d.unsynced[f], latest) {
+			if !a.Lost() {
+				a.UndoneAt, a.Result = e.At, "lost in the crash: the creation of "+e.Subject+" was not synced"
+			}
+		}
+		delete(d.unsynced, f)
+		known = true
+	}
+	return known
 }
 
 // overwrites follows the files that are only appended to. If an event is the first write of a new process to one of them,
