@@ -51,11 +51,13 @@ func (c *census) count(world int) (values int, ok bool) {
 	}
 	var named results.Values
 	for _, first := range c.seen {
-		if f := first.Failure; samebug.FailSameCheck(c.known, f) {
-			named = named.With(o.Waived[f.Key].Without(wordsOf(f)))
+		all, hasFailed := o.Waived[first.Failure.Key]
+		if hasFailed && samebug.FailSameCheck(c.known, first.Failure) {
+			named = named.With(all.Without(wordsOf(first.Failure)))
+			values = max(len(named), 1) // so a check that names none still shows how often it fails
 		}
 	}
-	return len(named), true
+	return values, true
 }
 
 // TakeCensus returns how many values the check of a known failure names in each world of the

@@ -77,3 +77,12 @@ func TestGrowthIsWhatChanceDoesNotExplain(t *testing.T) {
 		t.Errorf("%d of %d edits that only redraw the worlds look like growth", alarms, edits)
 	}
 }
+
+func TestCensusCountsAFailureWithoutValuesOnce(t *testing.T) {
+	worlds := pool.Serial(func(t pool.Task) *pool.Outcome {
+		return worldsThat(func([]string) []string { return slices.Repeat([]string{"lost"}, int(t.Seed%3)) })(t)
+	})
+	if counts, _ := TakeCensus(worlds, failing("lost"), nil); !slices.Equal(counts[:3], []int{1, 1, 0}) {
+		t.Errorf("the census is %v", counts)
+	}
+}
