@@ -54,13 +54,16 @@ func missingCopies(got, want view) (missing []reference) {
 		return nil
 	}
 	codes := make(map[string][]string) // by the texts of their mentions
+	isAt := make(map[[2]string]bool)   // by such a text and a code
 	for code, mentions := range got.mentions(codesOf) {
 		for _, m := range mentions {
-			codes[m.text()] = append(codes[m.text()], code)
+			text := m.text()
+			codes[text], isAt[[2]string{text, code}] = append(codes[text], code), true
 		}
 	}
 	for _, r := range wanted {
-		isOwners := func(code string) bool { return slices.Contains(codes[r.to.text()], code) }
+		owner := r.to.text()
+		isOwners := func(code string) bool { return isAt[[2]string{owner, code}] }
 		if !slices.ContainsFunc(codes[r.from.text()], isOwners) {
 			missing = append(missing, r)
 		}

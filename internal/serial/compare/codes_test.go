@@ -125,3 +125,19 @@ func TestWordIsNoIDOfAnotherAlphabet(t *testing.T) {
 		}
 	}
 }
+
+func TestSecretIsNotItsHash(t *testing.T) {
+	keys := func(number byte, isHashed bool) state.Changes {
+		key := fmt.Sprintf("%x", sha256.Sum256([]byte{number}))
+		stored := key
+		if isHashed {
+			stored = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
+		}
+		return inRun(0, fmt.Sprintf(`{"keys": [{"hash": %q}], "mail": [{"key": %q}]}`, stored, key))
+	}
+	wanted := keys(0, true)
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{wanted}, Twins: []state.Changes{keys(1, true)}}})
+	if got := summary(m.Diff(keys(2, false), wanted)); got == "" {
+		t.Error("a key that is stored as it is makes no difference")
+	}
+}

@@ -29,6 +29,7 @@ type mention struct {
 	column  column
 	earlier bool // the row had the id before the scenario began
 	element string
+	isHash  bool // the cell has only the hash of the id
 }
 
 // rank is lowest for the mention that is most likely the id's own row.
@@ -48,6 +49,9 @@ func (m mention) rank() int {
 
 func (m mention) text() string {
 	text := m.column.table + "\xff" + m.column.name + "\xff" + m.row.text
+	if m.isHash {
+		text += "\xffhash"
+	}
 	for element := m.element; element != ""; element = state.Parent(element) {
 		text += "\xff" + m.row.texts[element]
 	}
@@ -73,7 +77,8 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 	for _, table := range tables {
 		for _, row := range v[table].written {
 			for _, c := range wordsOf(row) {
-				byWord[c.Value] = append(byWord[c.Value], mention{row, column{table, c.Column}, false, c.Element()})
+				m := mention{row: row, column: column{table, c.Column}, element: c.Element()}
+				byWord[c.Value] = append(byWord[c.Value], m)
 			}
 		}
 	}
@@ -81,7 +86,8 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 		for _, row := range v[table].earlier {
 			for _, c := range row.Raw {
 				if byWord[c.Value] != nil {
-					byWord[c.Value] = append(byWord[c.Value], mention{row, column{table, c.Column}, true, c.Element()})
+					m := mention{row: row, column: column{table, c.Column}, earlier: true, element: c.Element()}
+					byWord[c.Value] = append(byWord[c.Value], m)
 				}
 			}
 		}
@@ -89,16 +95,20 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 	return byWord
 }
 
-// references returns the references to other rows that a run has written, in no order. The hash of a secret counts as
+// references returns the references to other rows that a run has written, in no order. The hash of a secret leads to
 // that secret, so a client has to get the key whose hash is stored.
 func (v view) references() (all []reference) {
 	byID := v.mentions(idsOf)
 	for _, id := range slices.Sorted(maps.Keys(byID)) {
 		for _, hash := range hashesOf(id) {
-			if byID[id] != nil && byID[hash] != nil {
-				byID[id] = append(byID[id], byID[hash]...)
-				delete(byID, hash)
+			if byID[id] == nil { // it is a hash itself
+				break
 			}
+			for _, m := range byID[hash] {
+				m.isHash = true
+				byID[id] = append(byID[id], m)
+			}
+			delete(byID, hash)
 		}
 	}
 	for _, mentions := range byID {
