@@ -108,8 +108,16 @@ func CoversSymptom(known, b *results.Failure) bool {
 	case len(known.Signature) == 0 || len(b.Signature) == 0:
 		return coversWithoutSignature(known, b)
 	}
-	return !slices.ContainsFunc(b.Signature, func(line string) bool { return !slices.Contains(known.Signature, line) })
+	coversAnyCaller := !slices.ContainsFunc(known.Signature, namesCaller)
+	return !slices.ContainsFunc(b.Signature, func(line string) bool {
+		return !slices.Contains(known.Signature, line) && !(coversAnyCaller && namesCaller(line))
+	})
 }
+
+// CalledFrom begins the line of a signature that names the user's function below a panic in a library.
+const CalledFrom = "(called from) "
+
+func namesCaller(line string) bool { return strings.HasPrefix(line, CalledFrom) }
 
 // FailSameCheck reports whether b has the symptom of a known failure, or another one that the same line reports in the
 // same first words. The checker calls one illegal history a stale read, and the next a lost write.

@@ -62,7 +62,8 @@ func (w *World) noteGist(f *failure) {
 // key returns the failure's results.Failure.Key. Unlike the signature, it is known while the world runs.
 func (f *failure) key() uint64 {
 	sum := fnv.New64a()
-	fmt.Fprintln(sum, f.Property, f.Site.File, f.Site.Line, f.differs, samebug.Signature(cmp.Or(f.gist, f.Message)))
+	fmt.Fprintln(sum, f.Property, f.Site.File, f.Site.Line, f.differs+f.caller,
+		samebug.Signature(cmp.Or(f.gist, f.Message)))
 	return sum.Sum64()
 }
 
@@ -97,6 +98,9 @@ func (o *outcome) signature() []string {
 		if code := place.Code(f.file, f.Site.Line); code != "" {
 			lines = append(lines, "at "+o.secrets.Mask(code))
 		}
+	}
+	if f.caller != "" { // the same wrong use of a library may be in several places
+		lines = append(lines, samebug.CalledFrom+f.caller)
 	}
 	if lines == nil {
 		return []string{"#"}

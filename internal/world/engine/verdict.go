@@ -212,7 +212,7 @@ func (w *World) panicIn(what string, v any) {
 			Message: message, Site: place.OfPanic(panicked), Ended: plan.ByPanic,
 			Refusal: w.passesOnRefusal(message, values),
 		},
-		stack: []byte(stack),
+		stack: []byte(stack), caller: place.CallerOfPanic(panicked),
 	})
 	w.endAtFailure()
 }

@@ -462,6 +462,7 @@ type failure struct {
 	goesOn   bool     // see results.Waiver.GoesOn
 	problem  trace.Problem
 	stack    []byte // of a panic
+	caller   string // see place.CallerOfPanic
 	asserted place.Assertion
 	logged   string // just before an assertion that has no message
 

@@ -2,6 +2,7 @@ package place
 
 import (
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -36,6 +37,15 @@ func OfPanic(s kernel.Stack) plan.Site {
 		return plan.Site{}
 	}
 	return plan.Site{Func: f.Func, File: source.ShortFile(f.File), Line: f.Line}
+}
+
+// CallerOfPanic returns the user's function that has called a library which panics, or "".
+func CallerOfPanic(s kernel.Stack) string {
+	i := slices.IndexFunc(s.Frames, IsOwn)
+	if i < 0 || IsOwn(PanicFrame(s)) {
+		return ""
+	}
+	return ShortFunc(plan.Site{Func: s.Frames[i].Func}.Declared())
 }
 
 // PanicFrame returns the frame of that place.
