@@ -59,8 +59,7 @@ func (r *Runner) UpdateLimits(s Sightings) {
 	steady := sync.OnceValue(func() map[string]results.Values { return search.SteadyValues(pool.Serial(r.host.Run)) })
 	for _, file := range r.baseline.Files() {
 		was, now := r.baseline.LimitOf(file), results.Limit{}
-		faultless := r.faultlessLike(file)
-		if faultless != "" {
+		if faultless := r.faultlessLike(file); faultless != "" {
 			now = results.Limit{Count: s.count(file, faultless, was.Count), Among: s.among(file, was.Among)}
 			if now.Among == nil {
 				now.Among = s.amongOfFaultless(file, faultless)
@@ -87,11 +86,10 @@ func (r *Runner) UpdateLimits(s Sightings) {
 // faultlessLike returns a known failure that needs no fault and fails the check of a file, or "". A file with a cause
 // is limited beside such a one, since its fault may only have moved that bug to other values, or given it another name.
 func (r *Runner) faultlessLike(file string) string {
-	f, _ := accept.Read(file) // was read already
-	files := r.baseline.Files()
+	failure, files := failureOf(file), r.baseline.Files()
 	i := slices.IndexFunc(files, func(name string) bool {
 		other, _ := accept.Read(name)
-		return accept.NeedsNoFault(other) && samebug.FailSameCheck(results.FailureIn(other), results.FailureIn(f))
+		return accept.NeedsNoFault(other) && samebug.FailSameCheck(results.FailureIn(other), failure)
 	})
 	if i < 0 {
 		return ""

@@ -29,8 +29,6 @@ func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 
 func codesOf(r *Row) []state.Cell { return r.codes }
 
-func (v view) hasCodes() bool { return len(v.mentions(codesOf)) > 0 }
-
 // copies returns the references by codes. It leaves out a code that several rows of one column have.
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
@@ -106,10 +104,10 @@ func (m *Model) learnCopies(groups []Group) {
 	}
 	for _, g := range groups {
 		first := m.view(g.Runs[0], g.Runs[0])
-		if !first.hasCodes() {
+		inFirst := first.mentions(codesOf)
+		if len(inFirst) == 0 {
 			continue
 		}
-		inFirst := first.mentions(codesOf)
 		for i, run := range g.all() {
 			other := m.view(run, run)
 			if diffRows(other, first) != nil { // some work is not done yet
