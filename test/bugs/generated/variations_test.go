@@ -34,6 +34,9 @@ const (
 
 func (l layout) isInRedis() bool { return l == redisStrings || l == redisHashes }
 
+// redisOdds is of how many services one keeps its data in Redis. Such a service costs five times as much.
+const redisOdds = 10
+
 // A responseForm is where a successful response has the id of its record.
 type responseForm string
 
@@ -48,7 +51,10 @@ const (
 // vary draws the variations of a design, and perhaps another format of ids.
 func (d *design) vary(random *rand.Rand) {
 	d.ids = oneOf(random, d.ids, d.ids, smallLetters, mixedLetters, shortHex, shortNumbers)
-	d.layout = oneOf(random, flatLists, nestedLists, rowsByID, redisStrings, redisHashes)
+	d.layout = oneOf(random, flatLists, nestedLists, rowsByID)
+	if random.IntN(redisOdds) == 0 {
+		d.layout = oneOf(random, redisStrings, redisHashes)
+	}
 	d.response = oneOf(random, idInField, idInEnvelope, idInList, idAsKey, idInURL)
 	if slices.Contains(d.writes, refund) { // a refund takes the id of its order from a field
 		d.response = oneOf(random, idInField, idInEnvelope)
