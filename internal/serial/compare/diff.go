@@ -37,7 +37,9 @@ func (d *Difference) IsBehindMasks() bool {
 func (d *Difference) Table() *state.Delta { return cmp.Or(d.Got, d.Want).Table }
 
 // Diff returns how the changes of a run differ from the wanted changes. Stored data comes first.
-func (m *Model) Diff(got, want state.Changes) []Difference {
+func (m *Model) Diff(got, want state.Changes) []Difference { return m.memo.diffOf(got, want, m.diff) }
+
+func (m *Model) diff(got, want state.Changes) []Difference {
 	g, w := m.view(got, want), m.view(want, got)
 	all := append(diffRows(g, w), m.diffMasked(g, w)...)
 	if all == nil {

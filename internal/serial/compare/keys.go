@@ -141,7 +141,6 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 // addKeyed returns the rows of a table that has its keys already, which may be nil, together with those of a delta. It
 // returns the same delta each time, so that its rows are masked only once.
 func (m *Model) addKeyed(table, d *state.Delta) *state.Delta {
-	const maxKept = 4 * maxMasked
 	parts := [2]*state.Delta{table, d}
 	if sum := m.keyed[parts]; sum != nil {
 		return sum
@@ -152,10 +151,10 @@ func (m *Model) addKeyed(table, d *state.Delta) *state.Delta {
 		both.Changes, both.Rows = slices.Concat(table.Changes, sum.Changes), slices.Concat(table.Rows, sum.Rows)
 		sum = &both
 	}
-	if len(m.keyed) == maxKept {
+	if len(m.keyed) == 4*maxKept {
 		clear(m.keyed)
 	}
-	if d.Origin != state.Response { // responses get a new delta each time
+	if !isFleeting(d) {
 		m.keyed[parts] = sum
 	}
 	return sum

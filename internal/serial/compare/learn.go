@@ -111,13 +111,13 @@ func Learn(o Options, groups []Group) *Model {
 	l.addSeededIDs()
 	l.learnColumns()
 	l.learnCells()
-	m.masked = make(map[*state.Delta]rows)
+	m.memo = newMemo()
 	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks} {
 		for _, g := range groups {
 			learn(g)
 		}
 	}
-	clear(m.masked) // some ids are no longer followed
+	m.memo = newMemo() // some ids are no longer followed
 	m.learnCopies(groups)
 	return m
 }

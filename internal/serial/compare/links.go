@@ -221,7 +221,7 @@ func rowsThatShare(r rows) map[string]*Row {
 // learnLinks stops matching up the ids of the columns whose references differ within a group.
 func (m *Model) learnLinks(g Group) {
 	for _, other := range g.all()[1:] {
-		for _, d := range m.Diff(other, g.Runs[0]) {
+		for _, d := range m.diff(other, g.Runs[0]) {
 			if d.Link != nil {
 				m.rules[column{d.Table().ID(), d.Columns[0]}].unlinked = true
 			}

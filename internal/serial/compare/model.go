@@ -30,9 +30,7 @@ type Model struct {
 	keys       keyedNames
 	copied     map[route]bool // where each run has copied a code
 
-	// masked has the rows of the latest deltas, since a verdict compares each with many others. It is nil until the
-	// rules are learnt.
-	masked map[*state.Delta]rows
+	memo *memo
 	// keyed has the latest results of addKeyed.
 	keyed map[[2]*state.Delta]*state.Delta
 }
@@ -41,7 +39,7 @@ type Model struct {
 func (m *Model) WithIgnore(entries Ignore) *Model {
 	other := *m
 	other.Ignore = entries
-	other.masked = make(map[*state.Delta]rows)
+	other.memo = newMemo()
 	return &other
 }
 

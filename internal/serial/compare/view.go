@@ -33,21 +33,9 @@ func rawRows(d *state.Delta) (r rows) {
 	return r
 }
 
-// maxMasked is for how many deltas a model keeps the masked rows.
-const maxMasked = 500
-
 // rowsOf returns new lists, but the rows in them must not be changed.
 func (m *Model) rowsOf(d *state.Delta) rows {
-	r, known := m.masked[d]
-	if !known {
-		r = m.maskAll(d)
-	}
-	if len(m.masked) == maxMasked {
-		clear(m.masked)
-	}
-	if m.masked != nil && d.Origin != state.Response && len(r.all()) > 0 { // responses get a new delta each time
-		m.masked[d] = r
-	}
+	r := m.memo.rowsOf(d, m.maskAll)
 	return rows{slices.Clone(r.written), slices.Clone(r.replaced), r.earlier}
 }
 

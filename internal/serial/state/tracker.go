@@ -2,6 +2,7 @@ package state
 
 import (
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ type Tracker struct {
 	// holders has the rows of the start by the ids that are unique in their columns.
 	holders map[string][]holder
 	seen    map[sighting]time.Duration
+	// latest has the deltas of the latest reading, by the IDs of their tables.
+	latest map[string]*Delta
 
 	// Whole reports whether a table's delta needs its earlier rows even if no change refers to them. It may be nil.
 	Whole func(table string) bool
@@ -37,7 +40,10 @@ const MaxEarlierRows = 2000
 
 // NewTracker returns a tracker for the changes after a state that was read at some time.
 func NewTracker(start State, began time.Time) *Tracker {
-	t := &Tracker{began: began, start: start, holders: make(map[string][]holder), seen: make(map[sighting]time.Duration)}
+	t := &Tracker{
+		began: began, start: start,
+		holders: make(map[string][]holder), seen: make(map[sighting]time.Duration), latest: make(map[string]*Delta),
+	}
 	for i, table := range start {
 		if len(table.Rows) > MaxEarlierRows {
 			continue
@@ -61,7 +67,8 @@ func NewTracker(start State, began time.Time) *Tracker {
 func (t *Tracker) Began() time.Time { return t.began }
 
 // Changes returns how a state that was read now differs from the start. All rows count as inserted in a table
-// that the start lacks, such as the result of a GET request.
+// that the start lacks, such as the result of a GET request. A table that has not changed since the latest reading
+// keeps its delta, so that it need not be compared again.
 func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
 	all = Diff(t.start, s)
 	byID := make(map[string]*Delta)
@@ -80,8 +87,12 @@ func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
 		}
 	}
 	replace := hostReplacer(t.Aliases)
-	for _, d := range all {
+	for i, d := range all {
 		t.complete(d, now, replace)
+		if !reflect.DeepEqual(d, t.latest[d.ID()]) {
+			t.latest[d.ID()] = d
+		}
+		all[i] = t.latest[d.ID()]
 	}
 	return all
 }
