@@ -50,8 +50,8 @@ func (s *Spec) withoutAging(h History, findings []Finding) []Finding {
 		aging = append(aging, marksOf(d)...)
 	}
 	return withoutMarks(findings, func(m mark) bool {
-		withoutRequests := mark{table: m.table, column: m.column, missing: m.missing, unasked: true}
-		return m.mayBeAging() && slices.Contains(aging, withoutRequests)
+		withoutRequests := mark{spot: spot{table: m.table, column: m.column, missing: m.missing, unasked: true}}
+		return m.mayBeAging() && withoutRequests.isAmong(aging)
 	})
 }
 

@@ -109,7 +109,7 @@ func (j *judge) breaksPromise(got state.Changes, d compare.Difference) bool {
 
 func differences(all []compare.Difference) (list []plan.Difference) {
 	for _, d := range all {
-		list = append(list, differencesOf(d.Table().Name, d.Columns, d.Got == nil)...)
+		list = append(list, differencesOf(d.Table().Name, d.Fields(), d.Got == nil)...)
 	}
 	return list
 }

@@ -233,6 +233,7 @@ func (j *judge) kindOf(d compare.Difference) string {
 	case undone && j.concurrent(): // one has overwritten the other
 	case j.profile.isDuplicate(j.inputs(), d), d.Repeats && slices.ContainsFunc(effects, isInsert):
 		return results.DuplicatedEffect
+	case d.IsOfElement() && j.concurrent(): // likewise, since a list is written as a whole
 	case undone, d.Got == nil:
 		return results.PartialEffect
 	case d.Want == nil && slices.ContainsFunc(effects, func(e compare.Difference) bool { return e.Got == nil }):
@@ -243,10 +244,10 @@ func (j *judge) kindOf(d compare.Difference) string {
 	return results.NoSerialOrder
 }
 
-// fallsShort reports whether a changed row lacks a value that it should have got. A higher count and
+// fallsShort reports whether a changed row lacks a value or an order that it should have got. A higher count and
 // an additional text are the traces of extra work instead.
 func fallsShort(d compare.Difference) bool {
-	return slices.ContainsFunc(d.Columns, func(column string) bool {
+	return d.Reordered || slices.ContainsFunc(d.Columns, func(column string) bool {
 		want, _ := d.Want.Masked.Value(column)
 		by := change(d, column)
 		return want != "" && (by == nil || by.Sign() < 0)
@@ -330,6 +331,7 @@ func isInsert(d compare.Difference) bool { return d.Want == nil }
 
 // meet reports whether two differences may be about the same column.
 func meet(a, b compare.Difference) bool {
-	common := slices.ContainsFunc(a.Columns, func(column string) bool { return slices.Contains(b.Columns, column) })
-	return a.Table().ID() == b.Table().ID() && (common || a.Columns == nil || b.Columns == nil)
+	one, other := a.Fields(), b.Fields()
+	common := slices.ContainsFunc(one, func(column string) bool { return slices.Contains(other, column) })
+	return a.Table().ID() == b.Table().ID() && (common || one == nil || other == nil)
 }

@@ -127,7 +127,7 @@ func (own ownership) damagesOf(table *state.Delta, c state.Change, row *compare.
 	}
 	for _, column := range columns {
 		if own.updates(table, c, column) {
-			undone := c.WithColumnOf(c.Before, column)
+			undone := c.WithCellsOf(c.Before, func(cell state.Cell) bool { return cell.Column == column })
 			all = append(all, damage{column: column, effect: "is lost", others: []state.Change{undone}})
 		}
 	}

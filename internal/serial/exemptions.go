@@ -45,40 +45,53 @@ func (j *judge) changesConstant(d compare.Difference) bool {
 	if d.Later != 0 {
 		return false
 	}
-	responses := j.serialResponses()
-	return slices.ContainsFunc(d.Columns, func(column string) bool {
-		wanted, _ := d.Want.Value(column)
-		isOther := func(row *compare.Row) bool {
-			value, _ := row.Value(column)
-			return row.Table.ID() == d.Table().ID() && value != wanted
+	return slices.ContainsFunc(d.Fields(), func(column string) bool {
+		var all []string
+		for _, response := range j.serialResponses() {
+			if response[0].Table.ID() == d.Table().ID() {
+				all = append(all, strings.Join(valuesIn(response, column), "\xff"))
+			}
 		}
-		return !slices.ContainsFunc(responses, isOther) && !j.isAhead(d, column)
+		return len(distinct(all)) <= 1 && !j.isAhead(d, column)
 	})
 }
 
-// serialResponses returns the responses that are compared in all allowed orders.
-func (j *judge) serialResponses() (rows []*compare.Row) {
+// serialResponses returns the responses that are compared in all allowed orders, each as a row and its elements.
+func (j *judge) serialResponses() (all [][]*compare.Row) {
 	for _, o := range j.allowed {
 		_, wanted := j.responsesIn(o)
-		for _, d := range j.model.DiffRows(j.withResponses(nil, j.reference(o.script).Began, wanted), nil) {
-			rows = append(rows, d.Got)
+		for _, c := range wanted {
+			if rows := j.model.Rows(j.withResponses(nil, j.reference(o.script).Began, []Call{c})); rows != nil {
+				all = append(all, rows)
+			}
 		}
 	}
-	return rows
+	return all
+}
+
+// valuesIn returns the masked values of a column in some rows, in order.
+func valuesIn(rows []*compare.Row, column string) (values []string) {
+	for _, row := range rows {
+		if value, ok := row.Value(column); ok {
+			values = append(values, value)
+		}
+	}
+	slices.Sort(values)
+	return values
 }
 
 // isOthersResponse reports whether a response has a value that only the other client gets in the serial orders. That is
 // harmless if both requests update one row, unless it is that client's own input.
 func (j *judge) isOthersResponse(d compare.Difference) bool {
 	inputs := slices.Compact(j.inputs())
-	if d.Columns == nil || len(inputs) != 2 {
+	if d.Got == nil || len(inputs) != 2 {
 		return false
 	}
 	other := inputs[0]
 	if caller, _ := d.Got.Raw.Value(callerColumn); j.caller(other) == caller {
 		other = inputs[1]
 	}
-	for _, column := range d.Columns {
+	for _, column := range d.Fields() {
 		value, _ := d.Got.Masked.Value(column)
 		if !slices.Equal(j.callersWith(column, value), []string{j.caller(other)}) {
 			continue
@@ -95,9 +108,9 @@ func separatesValues(c rune) bool { return c != '-' && !unicode.IsLetter(c) && !
 
 // callersWith returns those whose response has a masked value in some allowed order.
 func (j *judge) callersWith(column, value string) (callers []string) {
-	for _, row := range j.serialResponses() {
-		if own, ok := row.Masked.Value(column); ok && own == value {
-			caller, _ := row.Raw.Value(callerColumn)
+	for _, response := range j.serialResponses() {
+		if slices.Contains(valuesIn(response, column), value) {
+			caller, _ := response[0].Raw.Value(callerColumn)
 			callers = append(callers, caller)
 		}
 	}
@@ -127,10 +140,10 @@ func lacksAmount(d compare.Difference) bool {
 // read its order back when that has been shipped already.
 func (j *judge) showsProgress(_ order, differences []compare.Difference) bool {
 	for _, d := range differences {
-		if d.Columns == nil || d.Link != nil || d.Later != 0 {
+		if d.Fields() == nil || d.Link != nil || d.Later != 0 {
 			return false
 		}
-		if slices.ContainsFunc(d.Columns, func(column string) bool { return !j.isAhead(d, column) }) {
+		if slices.ContainsFunc(d.Fields(), func(column string) bool { return !j.isAhead(d, column) }) {
 			return false
 		}
 	}
@@ -140,12 +153,18 @@ func (j *judge) showsProgress(_ order, differences []compare.Difference) bool {
 // isAhead reports whether a field of a response has the value that the request's work leaves in a column of the same
 // name. A number never counts, since it may as well be a stale balance.
 func (j *judge) isAhead(d compare.Difference, column string) bool {
+	if d.Got == nil {
+		return false
+	}
 	value, _ := d.Got.Masked.Value(column)
 	if !compare.IsSet(value) || d.Got.Number(column) != nil {
 		return false
 	}
 	isFinal := func(c state.Cell) bool { return c.Value == value && fieldName(c.Column) == fieldName(column) }
-	leavesIt := func(e compare.Difference) bool { return e.Got != nil && slices.ContainsFunc(e.Got.Masked, isFinal) }
+	hasIt := func(row *compare.Row) bool { return slices.ContainsFunc(row.Masked, isFinal) }
+	leavesIt := func(e compare.Difference) bool {
+		return e.Got != nil && (hasIt(e.Got) || slices.ContainsFunc(e.Elements, hasIt))
+	}
 	return slices.ContainsFunc(j.inputs(), func(input Input) bool {
 		return slices.ContainsFunc(j.profile.effects(input.Action), leavesIt)
 	})

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -38,8 +39,24 @@ type Finding struct {
 	ofReads bool
 }
 
-// A mark says where a difference is, and nothing of its values.
+// A mark says where a difference is.
 type mark struct {
+	spot
+	// got and want are the masked values of its column.
+	got, want string
+}
+
+// isAmong reports whether other marks have the same difference, or what has become of it. A row that lags behind its
+// reference is not the same as another row that is ahead of it.
+func (m mark) isAmong(others []mark) bool {
+	return slices.ContainsFunc(others, func(other mark) bool {
+		isReversed := m.got != m.want && m.got == other.want && m.want == other.got
+		return other.spot == m.spot && !isReversed
+	})
+}
+
+// A spot is a mark without its values.
+type spot struct {
 	table, column  string
 	missing, extra bool
 	// unasked says that the run has changed an earlier row, which the reference has left as it was.
@@ -60,7 +77,7 @@ func (m mark) isDeletedIn(later []mark) bool {
 func (m mark) mayBeAging() bool { return m.unasked || m.removed }
 
 func marksOf(d compare.Difference) (marks []mark) {
-	m := mark{table: d.Table().Name, unasked: d.Want != nil && d.Want.IsUntouched()}
+	m := mark{spot: spot{table: d.Table().FullName(), unasked: d.Want != nil && d.Want.IsUntouched()}}
 	if d.Columns == nil {
 		m.missing, m.extra = d.Got == nil, d.Want == nil
 		m.removed = m.missing && d.Want.IsEarlier() && !m.unasked
@@ -68,6 +85,8 @@ func marksOf(d compare.Difference) (marks []mark) {
 		return []mark{m}
 	}
 	for _, m.column = range d.Columns {
+		m.got, _ = d.Got.Value(m.column)
+		m.want, _ = d.Want.Value(m.column)
 		marks = append(marks, m)
 	}
 	return marks
@@ -149,29 +168,36 @@ func (f *Finding) FocusOn(anomalies []plan.Anomaly) {
 // that the words don't depend on which process has run that.
 func describe(d compare.Difference, reference string) string {
 	table := d.Table().Name
+	list, aRow, inRow := table, "a row", " in the row"
+	if d.Table().List != "" {
+		list, aRow = nameIn(table, d.Table().ListName()), "an element"
+	}
+	if d.Table().List != "" && !d.Reordered {
+		inRow = " in the element"
+	}
 	switch {
 	case d.Got == nil:
-		return fmt.Sprintf("%s lacks a row%s that it has in %s", table, label(d.Want, d.Want.Masked, nil), reference)
+		return fmt.Sprintf("%s lacks %s%s that it has in %s", list, aRow, label(d.Want, d.Want.Masked, nil), reference)
 	case d.Repeats:
-		return fmt.Sprintf("%s has a row%s more often than in %s", table, label(d.Got, d.Got.Masked, nil), reference)
+		return fmt.Sprintf("%s has %s%s more often than in %s", list, aRow, label(d.Got, d.Got.Masked, nil), reference)
 	case d.Want == nil:
-		return fmt.Sprintf("%s has a row%s that it lacks in %s", table, label(d.Got, d.Got.Raw, nil), reference)
+		return fmt.Sprintf("%s has %s%s that it lacks in %s", list, aRow, label(d.Got, d.Got.Raw, nil), reference)
 	}
 	column, row := d.Columns[0], label(d.Got, d.Got.Raw, d.Columns)
 	if row != "" {
-		row = " in the row" + row
+		row = inRow + row
 	}
-	cell := table + "." + column
-	if strings.Contains(table, " ") { // such as GET /orders
-		cell = column + " of " + table
-	}
+	cell := nameIn(table, column)
 	switch l := d.Link; {
 	case column == outcomeColumn:
 		return fmt.Sprintf("a %s says that it is accepted, but it is refused in %s", table, reference)
 	case d.Unchanged:
 		return fmt.Sprintf("%s%s has kept its old value, but gets a new one in %s", cell, row, reference)
 	case d.Reordered:
-		return fmt.Sprintf("%s%s has its elements in another order than in %s", cell, row, reference)
+		return fmt.Sprintf("%s%s has its elements in another order than in %s", list, row, reference)
+	case d.Moved:
+		return fmt.Sprintf("the element%s of %s is in another row than in %s",
+			label(d.Got, d.Got.Masked, nil), list, reference)
 	case d.Later != 0:
 		direction := "later"
 		if d.Later < 0 {
@@ -182,36 +208,30 @@ func describe(d compare.Difference, reference string) string {
 		value := source.Shorten(shown(d.Got.Raw, column), maxValueLen, 0)
 		return fmt.Sprintf("%s is %s in several rows, but each has its own in %s", cell, value, reference)
 	case l != nil && l.Got != nil && l.Want != nil && l.Got.Same(l.Want):
-		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.Name, reference)
+		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.FullName(), reference)
 	case l != nil:
 		return fmt.Sprintf("%s%s refers to %s, but to %s in %s", cell, row, target(l.Got), target(l.Want), reference)
-	}
-	have, need := countMasked(d.Got.Masked, column), countMasked(d.Want.Masked, column)
-	if have != need && min(have, need) > 0 { // a list has gained or lost an element, and only the number shows that
-		return fmt.Sprintf("%s has %s%s, but %d in %s", cell, source.Count(have, "value"), row, need, reference)
-	}
-	if shown(d.Got.Masked, column) == shown(d.Want.Masked, column) {
-		return fmt.Sprintf("%s%s has its values in other elements of its list than in %s", cell, row, reference)
 	}
 	got, want := source.Apart(shown(d.Got.Masked, column), shown(d.Want.Masked, column), maxValueLen)
 	return fmt.Sprintf("%s is %s%s, but %s in %s", cell, got, row, want, reference)
 }
 
-// countMasked returns how many values of a column are masked. There can be several if the column is a list in JSON.
-func countMasked(row state.Row, column string) (n int) {
-	for _, cell := range row {
-		if cell.Bare() == (state.Cell{Column: column, Value: compare.Blank}) {
-			n++
-		}
+// nameIn returns the name of a column or a list for a sentence.
+func nameIn(table, name string) string {
+	switch {
+	case name == "":
+		return table
+	case strings.Contains(table, " "): // such as GET /orders
+		return name + " of " + table
 	}
-	return n
+	return table + "." + name
 }
 
 func target(row *compare.Row) string {
 	if row == nil {
 		return "nothing"
 	}
-	return "the row of " + row.Table.Name + label(row, row.Masked, nil)
+	return "the row of " + row.Table.FullName() + label(row, row.Masked, nil)
 }
 
 // shown returns the value of a column for a sentence.
@@ -234,12 +254,13 @@ func shown(row state.Row, column string) string {
 
 // label returns words such as " with sku=mug", which identify a row by some of its cells, or "".
 func label(row *compare.Row, cells state.Row, except []string) string {
-	if row.Table.Origin == state.Response {
+	if row.Table.Origin == state.Response && row.Table.List == "" {
 		return ""
 	}
+	except = append(slices.Clip(except), callerColumn)
 	var parts []string
 	columns := identifying(row, cells, except)
-	prefix := commonFields(columns)
+	prefix := cmp.Or(commonFields(columns), row.Table.ListName()+".")
 	for _, column := range columns {
 		value := source.Shorten(shown(cells, column), maxValueLen, 0)
 		parts = append(parts, strings.TrimPrefix(column, prefix)+"="+value)
@@ -299,7 +320,7 @@ func inAllRows(t *state.Delta, column, value string) bool {
 func sideBySide(d compare.Difference) trace.RowDifference {
 	const maxCellLen = 400
 	t := d.Table()
-	out := trace.RowDifference{Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Columns}
+	out := trace.RowDifference{Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Fields()}
 	fields := func(row state.Row) (all []trace.Field) {
 		for _, column := range state.Columns(row) {
 			value, _ := row.Value(column)
@@ -318,6 +339,7 @@ func sideBySide(d compare.Difference) trace.RowDifference {
 
 func signature(d compare.Difference) []string {
 	switch {
+	case d.IsOfElement():
 	case d.Got == nil:
 		return []string{d.Table().Name + " lacks a row"}
 	case d.Want == nil:
@@ -329,7 +351,7 @@ func signature(d compare.Difference) []string {
 // ignoreEntries returns the narrowest entries of Ignore that cover some differences.
 func ignoreEntries(all []compare.Difference) (entries []string) {
 	for _, d := range all {
-		if d.Columns == nil && !d.Copy {
+		if d.Fields() == nil && !d.Copy {
 			entries = append(entries, d.Table().Name)
 		}
 	}
@@ -338,10 +360,10 @@ func ignoreEntries(all []compare.Difference) (entries []string) {
 		if slices.Contains(tables, d.Table().Name) {
 			continue
 		}
-		if d.Copy {
+		if d.Copy && !d.IsOfElement() {
 			entries = append(entries, compare.RepeatsOf(d.Table().Name))
 		}
-		for _, column := range d.Columns {
+		for _, column := range d.Fields() {
 			entries = append(entries, d.Table().Name+"."+column)
 		}
 	}

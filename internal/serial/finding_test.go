@@ -4,20 +4,25 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-func TestHeadlineCountsTheMaskedValuesOfAList(t *testing.T) {
-	table := &state.Delta{Table: state.Table{Name: "teams", Key: []string{"name"}}}
-	rowWith := func(members int) *compare.Row {
-		cells := slices.Repeat(state.Row{{Column: "members.id", Value: compare.Blank}}, members)
-		cells = append(cells, state.Cell{Column: "name", Value: "red"})
-		return &compare.Row{Table: table, Raw: cells, Masked: cells}
+func TestLostElementIsADifferenceInItsColumns(t *testing.T) {
+	team := func(members string) state.Changes {
+		return state.Diff(nil, state.Tables("", `{"teams": [{"name": "red", "members": `+members+`}]}`))
 	}
-	d := compare.Difference{Got: rowWith(1), Want: rowWith(2), Columns: []string{"members.id"}}
-	const want = "teams.members.id has 1 value in the row with name=red, but 2 in any serial order"
-	if got := describe(d, "any serial order"); got != want {
-		t.Errorf("the headline is %q; want %q", got, want)
+	got, want := team(`[{"name": "ann", "age": 7}]`), team(`[{"name": "ann", "age": 7}, {"name": "bob", "age": 7}]`)
+	all := compare.Learn(compare.Options{}, nil).Diff(got, want)
+	const headline = "teams.members lacks an element with name=bob, age=7 that it has in any serial order"
+	if text := describe(all[0], "any serial order"); text != headline {
+		t.Errorf("the headline is %q; want %q", text, headline)
+	}
+	columns := []plan.Difference{
+		{How: plan.Column, Where: "teams.members.age"}, {How: plan.Column, Where: "teams.members.name"},
+	}
+	if stored := differences(all); !slices.Equal(stored, columns) {
+		t.Errorf("a baseline gets %v; want %v", stored, columns)
 	}
 }

@@ -80,7 +80,7 @@ type place struct{ table, column string }
 func places(effects []compare.Difference) (all []place) {
 	for _, d := range effects {
 		all = append(all, place{table: d.Table().ID()})
-		for _, column := range d.Columns {
+		for _, column := range d.Fields() {
 			all = append(all, place{d.Table().ID(), column})
 		}
 	}

@@ -219,8 +219,9 @@ func (p *profile) changes(action int, is func(*state.Delta) bool) bool {
 // updateSameRow reports whether two writes replace or delete the same row.
 func (p *profile) updateSameRow(a, b int) bool {
 	for _, d := range p.effects(a) {
-		isSame := func(other compare.Difference) bool { return other.Want != nil && d.Want.Same(other.Want) }
-		if d.Want != nil && slices.ContainsFunc(p.effects(b), isSame) {
+		row := d.Replaced()
+		isSame := func(other compare.Difference) bool { return other.Replaced() != nil && row.Same(other.Replaced()) }
+		if row != nil && slices.ContainsFunc(p.effects(b), isSame) {
 			return true
 		}
 	}

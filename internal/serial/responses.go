@@ -66,8 +66,10 @@ func newSuccess(bodies []state.Row, effects []compare.Difference) *success {
 	var stored []string
 	for _, e := range effects {
 		if e.Got != nil && e.Table().Origin == state.Stored {
-			for _, column := range state.Columns(e.Got.Raw) {
-				stored = append(stored, fieldName(column))
+			for _, row := range append(slices.Clip(e.Elements), e.Got) {
+				for _, column := range state.Columns(row.Raw) {
+					stored = append(stored, fieldName(column))
+				}
 			}
 		}
 	}

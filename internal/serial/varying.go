@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"slices"
@@ -206,13 +207,18 @@ func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecke
 	return races, unchecked
 }
 
-func nameOf(p compare.Place) string { return strings.TrimSuffix(p.Table.Name+"."+p.Column, ".") }
+func nameOf(p compare.Place) string {
+	if p.Column == "" {
+		return p.Table.FullName()
+	}
+	return p.Table.Name + "." + p.Column
+}
 
 func differenceIn(p compare.Place) plan.Difference {
-	if p.Column == "" {
-		return differencesOf(p.Table.Name, nil, false)[0]
+	if column := cmp.Or(p.Column, p.Table.ListName()); column != "" {
+		return differencesOf(p.Table.Name, []string{column}, false)[0]
 	}
-	return differencesOf(p.Table.Name, []string{p.Column}, false)[0]
+	return differencesOf(p.Table.Name, nil, false)[0]
 }
 
 // raceIn returns the finding for a place that has different values in different schedules.

@@ -139,9 +139,9 @@ func marksIn(findings []Finding) (marks []mark) {
 func stillThere(findings, later []Finding) (lasting []Finding) {
 	marks := marksIn(later)
 	isDeleted := func(m mark) bool { return !m.undeleted && m.isDeletedIn(marks) }
-	isRepaired := func(m mark) bool { return !slices.Contains(marks, m) && !isDeleted(m) }
+	isRepaired := func(m mark) bool { return !m.isAmong(marks) && !isDeleted(m) }
 	anyRepaired := slices.ContainsFunc(marksIn(findings), isRepaired)
-	return withoutMarks(findings, func(m mark) bool { return !slices.Contains(marks, m) && (anyRepaired || !isDeleted(m)) })
+	return withoutMarks(findings, func(m mark) bool { return !m.isAmong(marks) && (anyRepaired || !isDeleted(m)) })
 }
 
 // withoutMarks takes some marks out of findings, and leaves out the findings that then have none.

@@ -130,7 +130,21 @@ func TestElementsAreChildRows(t *testing.T) {
 			`[{"k": "y", "n": 7}, {"k": "x", "n": 1$small5}]`, `[{"k": "x", "n": 1$small7}, {"k": "y", "n": 7}]`, "t.in.n"},
 		{"a random element hides nothing of another", `[]`, `[{"k": "x", "n": $small}, {"k": "y", "n": 7}]`,
 			`[{"k": "x", "n": $small}, {"k": "y", "n": 8}]`, "t.in.n"},
-		{"a member of a set may not be lost", `{}`, `{"ann": {}, "bob": {}}`, `{"ann": {}}`, "t.in.*.key"},
+		{"a member of a set may not be lost", `{}`, `{"ann": {}, "bob": {}}`, `{"ann": {}}`, "missing t.in.*"},
+		{"a number may not be lost", `[1]`, `[1, 2, 2]`, `[1, 2]`, "missing t.in"},
+		{"a move may not be lost", `[{"a": 1, "of": [7]}, {"a": 3, "of": []}]`,
+			`[{"a": 1, "of": []}, {"a": 3, "of": [7]}]`, `[{"a": 1, "of": [7]}, {"a": 3, "of": []}]`, "t.in.of"},
+		{"owners that look alike keep their own", `[]`, `[{"of": [1, 1]}, {"of": [2, 2]}]`,
+			`[{"of": [1, 2]}, {"of": [1, 2]}]`, "t.in.of"},
+		{"a lost element takes its own along", `[]`, `[{"a": 1, "of": [7, 8]}]`, `[]`, "missing t.in"},
+		{"a random neighbour hides no time", `[{"k": "x", "until": "$time(9h)"}, {"k": "$hex", "until": "soon $small"}]`,
+			`[{"k": "x", "until": "$time(33h)"}, {"k": "$hex", "until": "soon $small"}]`,
+			`[{"k": "x", "until": "$time(57h)"}, {"k": "$hex", "until": "soon $small"}]`, "t.in.until"},
+		{"times may not change places", `[]`, `[{"k": "x", "at": "$time(9h)"}, {"k": "y", "at": "$time(90h)"}]`,
+			`[{"k": "x", "at": "$time(90h)"}, {"k": "y", "at": "$time(9h)"}]`, "t.in.at"},
+		{"an id has to lead to the same earlier element", `[{"id": "a$hex", "n": 1}, {"id": "b$hex", "n": 2}]`,
+			`[{"id": "a$hex", "n": 1}, {"id": "b$hex", "n": 2}, {"for": "a$hex"}]`,
+			`[{"id": "a$hex", "n": 1}, {"id": "b$hex", "n": 2}, {"for": "b$hex"}]`, "link t.in.for"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			before, wanted, got := fmt.Sprintf(orders, row.before), fmt.Sprintf(orders, row.wanted), fmt.Sprintf(orders, row.got)

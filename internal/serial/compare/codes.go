@@ -21,7 +21,7 @@ func (r reference) route() route { return route{r.from.column, r.to.column} }
 func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 	for _, word := range words(c.Value) {
 		if !r.constant[word] {
-			codes = append(codes, state.Cell{Column: c.Column, Value: word, Path: c.Path})
+			codes = append(codes, state.Cell{Column: c.Column, Value: word})
 		}
 	}
 	return codes

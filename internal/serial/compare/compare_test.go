@@ -207,9 +207,9 @@ func summary(all []Difference) string {
 		case d.Link != nil:
 			parts = append(parts, "link "+name+"."+d.Columns[0])
 		case d.Got == nil:
-			parts = append(parts, "missing "+name)
+			parts = append(parts, "missing "+d.Table().FullName())
 		case d.Want == nil:
-			parts = append(parts, "extra "+name)
+			parts = append(parts, "extra "+d.Table().FullName())
 		default:
 			parts = append(parts, name+"."+strings.Join(d.Columns, "+"))
 		}

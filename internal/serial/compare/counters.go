@@ -3,6 +3,7 @@ package compare
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // A counter that no store can move gives out the same ids in each run, so they don't vary between references. But two
@@ -12,7 +13,11 @@ import (
 // number is left out, since it could not be told from an amount where other rows refer to it.
 func (l *learner) findCounters() map[string]bool {
 	values, isCounter := make(map[column][]string), make(map[column]bool)
+	lengths := make(map[column][]int) // of lists, whose numbers may well be constants, such as the codes of two products
 	for _, p := range l.parts {
+		if strings.HasSuffix(p.table, ownerRows) { // it has only some of the rows
+			continue
+		}
 		for _, rows := range p.runs {
 			for name, own := range insertedValues(rows) {
 				c := column{p.table, name}
@@ -20,13 +25,19 @@ func (l *learner) findCounters() map[string]bool {
 				if soFar, known := isCounter[c]; len(own) > 1 && (soFar || !known) {
 					isCounter[c] = l.areConsecutive(own)
 				}
+				if p.list != "" {
+					lengths[c] = append(lengths[c], len(own))
+				}
 			}
 		}
 	}
 	counted := make(map[string]bool)
 	for c, own := range values {
+		if !isCounter[c] || lengths[c] != nil && slices.Min(lengths[c]) == slices.Max(lengths[c]) {
+			continue
+		}
 		for _, value := range own {
-			counted[value] = counted[value] || isCounter[c] && len(value) >= minIDLen
+			counted[value] = len(value) >= minIDLen
 		}
 	}
 	return counted
@@ -37,8 +48,8 @@ func (l *learner) findCounters() map[string]bool {
 func (l *learner) addSeededIDs() {
 	isSeeded := make(map[column]bool)
 	for _, p := range l.parts {
-		for _, d := range p.group.Anew {
-			if d.ID() != p.table {
+		for _, d := range l.split(p.group.Anew) {
+			if d.ID() != p.table || d.List != p.list {
 				continue
 			}
 			anew := l.newWords(rawRows(d).written)

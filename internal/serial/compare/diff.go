@@ -22,26 +22,56 @@ type Difference struct {
 	Unchanged bool
 	// Later is by how much a time is later than wanted, if delays don't explain that. It may be negative.
 	Later time.Duration
-	// Reordered says that a list has the wanted elements in other places.
-	Reordered bool
+	// Reordered says that a list has the wanted elements in other places. Both rows are then its owner.
+	// Moved says that an element has another owner than it should.
+	Reordered, Moved bool
+	// Elements are missing or extra together with their rows. The first such row of a table stands for all.
+	Elements []*Row
 	// Link is not nil if the rows agree, but an id in their column leads elsewhere.
 	Link *Link
 }
 
 // IsBehindMasks reports whether the masked rows agree.
 func (d *Difference) IsBehindMasks() bool {
-	return d.Link != nil || d.Unchanged || d.Later != 0 || d.Reordered
+	return d.Link != nil || d.Unchanged || d.Later != 0 || d.Reordered || d.Moved
 }
 
 // Table returns the table that differs.
-func (d *Difference) Table() *state.Delta { return cmp.Or(d.Got, d.Want).Table }
+func (d *Difference) Table() *state.Delta { return d.row().Table }
+
+func (d *Difference) row() *Row { return cmp.Or(d.Got, d.Want) }
+
+// IsOfElement reports whether an element of a list is missing or extra.
+func (d *Difference) IsOfElement() bool { return d.Columns == nil && d.Table().List != "" }
+
+// Fields returns the columns of the table that differ. Unlike Columns, it has those of a missing or extra element.
+func (d *Difference) Fields() []string {
+	if !d.IsOfElement() {
+		return d.Columns
+	}
+	var columns []string
+	for _, row := range append(slices.Clip(d.Elements), d.row()) {
+		columns = append(columns, row.ownColumns()...)
+	}
+	slices.Sort(columns)
+	return slices.Compact(columns)
+}
+
+// Replaced returns the wanted row, or else the owner of an element that a run has added to an earlier row. It may be nil.
+func (d *Difference) Replaced() *Row {
+	if owner := d.row().owner; d.Want == nil && owner != nil && owner.of.IsEarlier && len(owner.Masked) > 0 {
+		return owner
+	}
+	return d.Want
+}
 
 // Diff returns how the changes of a run differ from the wanted changes. Stored data comes first.
 func (m *Model) Diff(got, want state.Changes) []Difference { return m.memo.diffOf(got, want, m.diff) }
 
 func (m *Model) diff(got, want state.Changes) []Difference {
 	g, w := m.view(got, want), m.view(want, got)
-	all := append(diffRows(g, w), m.diffMasked(g, w)...)
+	all := diffRows(g, w)
+	all = slices.Concat(all, m.diffMasked(g, w), m.diffLists(g, w, all))
 	if all == nil {
 		all = append(diffLinks(g, w), m.diffCodes(g, w)...)
 	}
@@ -51,7 +81,9 @@ func (m *Model) diff(got, want state.Changes) []Difference {
 
 // DiffRows is like Diff, but looks neither behind the masks nor at links.
 func (m *Model) DiffRows(got, want state.Changes) []Difference {
-	return diffRows(m.view(got, want), m.view(want, got))
+	g, w := m.view(got, want), m.view(want, got)
+	all := diffRows(g, w)
+	return append(all, slices.DeleteFunc(m.diffLists(g, w, all), func(d Difference) bool { return d.Reordered })...)
 }
 
 func diffRows(got, want view) (all []Difference) {
@@ -59,7 +91,7 @@ func diffRows(got, want view) (all []Difference) {
 		own, wanted := got[id].now(want[id]), want[id].now(got[id])
 		all = append(all, pair(without(own, wanted, textOf), without(wanted, own, textOf), wanted)...)
 	}
-	return all
+	return withElements(all)
 }
 
 // tablesOf returns the IDs of the tables that either view has, in order.

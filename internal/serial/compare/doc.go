@@ -16,12 +16,12 @@
 // The first two rules hold for whole columns. The others hold only for the kind of row in which a
 // column has varied, so a random value in one row hides nothing in another (learn.go). The last two
 // could hide a race, so the model lists each such [Place]. The elements of nested JSON count as
-// rows of their own (elements.go).
+// rows of their own (lists.go).
 //
 // A comparison has three passes. The first matches the masked rows (diff.go). The second looks
 // behind the masks: a time may differ only by what the delays of a run explain, and a value that
-// the wanted run has replaced must have been replaced (times.go). A list that was edited has to
-// keep its order (order.go). In the third, each id has to lead from the same row to the same row
+// the wanted run has replaced must have been replaced (times.go). An element has to stay with its
+// owner, and an edited list in its order (lists.go). In the third, each id has to lead from the same row to the same row
 // (links.go), and a short code has to be where the references have copied it (codes.go).
 //
 // The benchmarks measure how time and memory grow with the number of changed rows, and of elements in one row.

@@ -69,10 +69,11 @@ func (s sample) hasEmptyValue() bool {
 	return false
 }
 
-// A part has corresponding rows of one table, for each run of a group: the written rows, the replaced rows or the
-// earlier rows.
+// A part has corresponding rows of one table, for each run of a group: the written rows, the replaced rows, the
+// earlier rows or the owners.
 type part struct {
 	table string // its ID, as the rules have it
+	list  string // see [state.Table.List]
 	group Group
 	runs  [][]*Row
 }
@@ -99,7 +100,7 @@ func Learn(o Options, groups []Group) *Model {
 	m := &Model{
 		Options: o, rules: make(map[column]*rule), cells: make(map[cell]*rule), tables: make(map[string]state.Table),
 		background: make(map[string]bool), uneven: make(map[string]bool), steady: make(map[shape]bool),
-		routine: make(map[string][]*Row),
+		routine: make(map[string][]*Row), anyOrder: make(map[string]bool),
 	}
 	l := &learner{Model: m, generated: make(map[column]bool), keyValues: make(map[string]bool)}
 	groups = m.learnKeys(groups)
@@ -123,35 +124,50 @@ func Learn(o Options, groups []Group) *Model {
 }
 
 func (l *learner) add(g Group) {
-	runs := g.all()
-	versions := make(map[string][]*state.Delta) // by the IDs of tables, for each run
+	runs := l.allSplit(g.all())
+	versions := make(map[string][]*state.Delta) // by the IDs of tables and lists, for each run
 	for i, changes := range runs {
 		for _, d := range changes {
-			if versions[d.ID()] == nil {
-				versions[d.ID()] = make([]*state.Delta, len(runs))
+			id := d.ListID()
+			if versions[id] == nil {
+				versions[id] = make([]*state.Delta, len(runs))
 			}
-			versions[d.ID()][i] = d
+			versions[id][i] = d
 			table := d.Table
 			table.Rows = nil
-			l.tables[d.ID()] = table
+			l.tables[id] = table
 		}
 	}
 	for id, deltas := range versions {
-		var gained []int
-		written, replaced, earlier := make([][]*Row, len(runs)), make([][]*Row, len(runs)), make([][]*Row, len(runs))
-		for i, d := range deltas {
-			if d != nil {
-				r := rawRows(d)
-				l.addKeys(d, r.all())
-				gained = append(gained, len(r.written)-len(r.replaced))
-				written[i], replaced[i], earlier[i] = r.written, r.replaced, r.earlier
-			} else if l.tables[id].Origin == state.Stored { // a table may appear with its first row
-				gained = append(gained, 0)
-			}
-		}
-		l.parts = append(l.parts, part{id, g, written}, part{id, g, replaced}, part{id + earlierRows, g, earlier})
-		l.growths = append(l.growths, growth{g, id, slices.Min(gained), slices.Max(gained)})
+		l.addTable(g, l.tables[id], deltas)
 	}
+}
+
+// addTable is given a delta for each run of a group, or nil.
+func (l *learner) addTable(g Group, table state.Table, deltas []*state.Delta) {
+	var gained []int
+	all := make([]rows, len(deltas))
+	for i, d := range deltas {
+		if d != nil {
+			all[i] = rawRows(d)
+			l.addKeys(d, all[i].all())
+			gained = append(gained, len(all[i].written)-len(all[i].replaced))
+		} else if table.Origin == state.Stored { // a table may appear with its first row
+			gained = append(gained, 0)
+		}
+	}
+	l.growths = append(l.growths, growth{g, table.ListID(), slices.Min(gained), slices.Max(gained)})
+	add := func(suffix string, choose func(rows) []*Row) {
+		p := part{table: table.ID() + suffix, list: table.List, group: g}
+		for _, r := range all {
+			p.runs = append(p.runs, choose(r))
+		}
+		l.parts = append(l.parts, p)
+	}
+	add(ownerRows, func(r rows) []*Row { return r.owners }) // first, since the kinds of elements depend on theirs
+	add("", func(r rows) []*Row { return r.written })
+	add("", func(r rows) []*Row { return r.replaced })
+	add(earlierRows, func(r rows) []*Row { return r.earlier })
 }
 
 // findBackground notes the tables whose numbers of rows vary, and which of them get rows by themselves. After a setup,
@@ -175,8 +191,9 @@ func (l *learner) findBackground() {
 
 func (l *learner) addKeys(d *state.Delta, rows []*Row) {
 	for _, name := range d.Generated {
-		l.generated[column{d.ID(), name}] = true
-		l.generated[column{d.ID() + earlierRows, name}] = true
+		for _, suffix := range []string{"", earlierRows, ownerRows} {
+			l.generated[column{d.ID() + suffix, name}] = true
+		}
 	}
 	for _, row := range rows {
 		for _, c := range row.Raw {
@@ -214,7 +231,7 @@ func (l *learner) learnCells() {
 	for _, p := range l.parts {
 		kinds := l.countKinds(p)
 		cellOf := func(row *Row, c state.Cell) (cell, bool) {
-			if row.kinds == nil || !l.rules[column{p.table, c.Column}].isNondeterministic() {
+			if !l.rules[column{p.table, c.Column}].isNondeterministic() {
 				return cell{}, false
 			}
 			return row.cellOf(c, p.table), true
@@ -235,15 +252,13 @@ func (l *learner) learnCells() {
 	}
 }
 
-// countKinds masks the rows of a part, and counts for each run how many rows and elements it has of each kind.
+// countKinds masks the rows of a part, and counts for each run how many rows it has of each kind.
 func (l *learner) countKinds(p part) []map[string]int {
 	counts := make([]map[string]int, len(p.runs))
 	for i, rows := range p.runs {
 		counts[i] = make(map[string]int)
 		for _, row := range rows {
-			for _, kind := range l.mask(row, p.table).kinds {
-				counts[i][kind]++
-			}
+			counts[i][l.mask(row, p.table).kind]++
 		}
 	}
 	return counts

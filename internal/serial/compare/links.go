@@ -28,7 +28,6 @@ type mention struct {
 	row     *Row
 	column  column
 	earlier bool // the row had the id before the scenario began
-	element string
 	isHash  bool // the cell has only the hash of the id
 }
 
@@ -52,8 +51,8 @@ func (m mention) text() string {
 	if m.isHash {
 		text += "\xffhash"
 	}
-	for element := m.element; element != ""; element = state.Parent(element) {
-		text += "\xff" + m.row.texts[element]
+	if m.row.owner != nil {
+		text += "\xff" + m.row.owner.text
 	}
 	return text
 }
@@ -77,7 +76,7 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 	for _, table := range tables {
 		for _, row := range v[table].written {
 			for _, c := range wordsOf(row) {
-				m := mention{row: row, column: column{table, c.Column}, element: c.Element()}
+				m := mention{row: row, column: column{row.Table.ID(), c.Column}}
 				byWord[c.Value] = append(byWord[c.Value], m)
 			}
 		}
@@ -86,7 +85,7 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 		for _, row := range v[table].earlier {
 			for _, c := range row.Raw {
 				if byWord[c.Value] != nil {
-					m := mention{row: row, column: column{table, c.Column}, earlier: true, element: c.Element()}
+					m := mention{row: row, column: column{row.Table.ID(), c.Column}, earlier: true}
 					byWord[c.Value] = append(byWord[c.Value], m)
 				}
 			}
@@ -157,7 +156,7 @@ func diffLinks(got, want view) (all []Difference) {
 	g, w := got.references(), want.references()
 	for _, references := range [][]reference{g, w} {
 		for i, r := range references {
-			if rows := got[r.to.column.table].earlier; rows != nil && rows[0].Table.HasDetourRows {
+			if rows := got[r.to.row.Table.ListID()].earlier; rows != nil && rows[0].Table.HasDetourRows {
 				references[i].siblings = 0 // they are split between two logins
 			}
 		}
@@ -177,7 +176,8 @@ func diffLinks(got, want view) (all []Difference) {
 // missingLinks returns the differences for some wanted references that a run lacks.
 func missingLinks(missing []reference, got, want view) (all []Difference) {
 	for _, r := range missing[:min(len(missing), maxPaired)] {
-		rows := got[r.from.column.table].now(want[r.from.column.table])
+		id := r.from.row.Table.ListID()
+		rows := got[id].now(want[id])
 		if i := slices.IndexFunc(rows, r.from.row.Same); i >= 0 {
 			link := &Link{Want: r.to.row}
 			all = append(all, Difference{Got: rows[i], Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})

@@ -20,15 +20,18 @@ type Options struct {
 // A Model knows what may differ between two runs of a system.
 type Model struct {
 	Options
-	rules      map[column]*rule       // has each column that was seen
-	cells      map[cell]*rule         // refine the rules of nondeterministic columns
-	background map[string]bool        // the tables that get rows without any request, by their IDs
+	rules  map[column]*rule // has each column that was seen
+	cells  map[cell]*rule   // refine the rules of nondeterministic columns
+	keys   keyedNames
+	copied map[route]bool // where each run has copied a code
+
+	// These go by [state.Table.ListID], so a list counts as a table.
+	tables     map[string]state.Table // without rows
+	background map[string]bool        // the tables that get rows without any request
 	uneven     map[string]bool        // the tables in which the same requests leave different numbers of rows
 	steady     map[shape]bool         // says of each row that was seen in a background table whether it is compared
-	tables     map[string]state.Table // by their IDs, without rows
 	routine    map[string][]*Row      // the rows that idle runs have in background tables
-	keys       keyedNames
-	copied     map[route]bool // where each run has copied a code
+	anyOrder   map[string]bool        // the lists that the same requests leave in different orders
 
 	memo *memo
 	// keyed has the latest results of addKeyed.
@@ -47,19 +50,20 @@ func (m *Model) WithIgnore(entries Ignore) *Model {
 type column struct{ table, name string }
 
 // earlierRows is added to the ID of a table for the rules of its earlier rows. They only identify the owners of ids.
-const earlierRows = "\xffearlier"
+// OwnerRows is added likewise for the cells that identify the owners of its elements.
+const earlierRows, ownerRows = "\xffearlier", "\xffowners"
 
 // A cell stands for the values of a column in the rows of one kind. Values that a run has written are apart
 // from the values that it has found.
 type cell struct {
 	column
-	kind    string // see Row.kinds
+	kind    string // see Row.kind
 	written bool
 }
 
 // Knows reports whether the model has a rule for each value that some changes have.
 func (m *Model) Knows(changes state.Changes) bool {
-	for _, d := range m.WithKeys(changes) {
+	for _, d := range m.split(m.WithKeys(changes)) {
 		for _, row := range m.rowsOf(d).all() {
 			if row.unknown {
 				return false
@@ -104,8 +108,9 @@ func (m *Model) Masks() (all Masks) {
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.tables)) {
-		switch name := m.tables[id].Name; {
-		case m.Ignore.Covers(name):
+		table := m.tables[id]
+		switch name := table.FullName(); {
+		case m.Ignore.CoversColumn(table.Name, table.ListName()):
 		case m.background[id]:
 			all.Background = append(all.Background, name)
 		case m.uneven[id]:

@@ -27,7 +27,7 @@ type Place struct {
 func (m *Model) Places() (all []Place) {
 	add := func(p Place, table string) {
 		t, isListed := m.tables[table]
-		if p.Table = t; isListed && !m.Ignore.CoversColumn(t.Name, p.Column) {
+		if p.Table = t; isListed && !m.Ignore.CoversColumn(t.Name, cmp.Or(p.Column, t.ListName())) {
 			all = append(all, p)
 		}
 	}
@@ -47,7 +47,7 @@ func (m *Model) Places() (all []Place) {
 		}
 	}
 	slices.SortFunc(all, func(a, b Place) int {
-		return cmp.Or(cmp.Compare(a.Table.Origin, b.Table.Origin), strings.Compare(a.Table.ID(), b.Table.ID()),
+		return cmp.Or(cmp.Compare(a.Table.Origin, b.Table.Origin), strings.Compare(a.Table.ListID(), b.Table.ListID()),
 			strings.Compare(a.Column, b.Column), strings.Compare(a.cell.kind, b.cell.kind))
 	})
 	return all
@@ -58,14 +58,13 @@ func (m *Model) ValuesAt(p Place, run state.Changes) (values []string) {
 	if p.IsLink {
 		return m.targetsOf(p.cell.column, run)
 	}
-	table := p.Table.ID()
-	rows := m.view(run, run)[table]
 	if p.Column == "" {
+		rows := m.view(run, run)[p.Table.ListID()]
 		return []string{strconv.Itoa(len(rows.written) - len(rows.replaced))}
 	}
-	for _, row := range rows.written {
+	for _, row := range m.Rows(run) {
 		for _, i := range row.indexesOf(p.Column) {
-			if c := row.Raw[i]; row.kinds != nil && row.cellOf(c, table) == p.cell {
+			if c := row.Raw[i]; row.cellOf(c, row.Table.ID()) == p.cell {
 				values = append(values, m.withoutIDs(m.cells[p.cell], row.value(c)))
 			}
 		}

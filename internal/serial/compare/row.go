@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"crypto/sha256"
 	"math/big"
 	"slices"
 	"strings"
@@ -24,17 +25,18 @@ type Row struct {
 	// replaced has, for each cell that the run has written to an earlier row, the value that it had before, or "".
 	replaced map[state.Cell]string
 
-	// texts is the same for rows that agree, and for their elements that agree. The row itself is the element "".
-	texts map[string]string
-	text  string // is texts[""]
+	// owner is nil unless the row is an element. Of is nil unless the row stands for such an owner.
+	owner *Row
+	of    *state.Owner
+
+	// text is the same for rows that agree.
+	text string
 	// ids and codes are those that the run has written, and that are masked.
 	ids, codes []state.Cell
-	// lists has the order of the values in each column, if the run has found the row; see order.go.
-	lists map[string][]string
-	// kinds is the same for elements that differ only in their digits, in their own elements, and in the values of
-	// nondeterministic columns. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are
-	// of one. It is nil unless the row has such a column.
-	kinds   map[string]string
+	// kind is the same for rows that differ only in their digits, and in the values of nondeterministic columns, and
+	// whose owners do too. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are of
+	// one. It is empty unless the row has such a column, or is an owner.
+	kind    string
 	unknown bool // the model has no rule for one of its cells
 
 	// These are caches.
@@ -108,7 +110,7 @@ func (r *Row) Value(column string) (masked string, ok bool) {
 
 // cellOf returns what decides the rule for a value in a nondeterministic column. The ID of the row's table is table.
 func (r *Row) cellOf(c state.Cell, table string) cell {
-	return cell{column{table, c.Column}, r.kinds[c.Element()], r.isWritten(c)}
+	return cell{column{table, c.Column}, r.kind, r.isWritten(c)}
 }
 
 // mask fills in how the row is compared. It takes the rules from the table whose ID is table.
@@ -125,10 +127,13 @@ func (m *Model) mask(row *Row, table string) *Row {
 		}
 	}
 	row.apply(rules, m.Start)
-	if !slices.ContainsFunc(rules, (*rule).isNondeterministic) {
+	if row.of == nil && !slices.ContainsFunc(rules, (*rule).isNondeterministic) {
 		return row
 	}
-	row.kinds = kindsOf(row.Raw, row.Masked)
+	row.kind = "\xfd" + row.Kind() // no cell has this byte
+	if row.owner != nil {
+		row.kind += row.owner.kind
+	}
 	for i, c := range row.Raw {
 		if !rules[i].isNondeterministic() {
 			continue
@@ -160,55 +165,62 @@ func withoutDigits(c rune) rune {
 // apply masks each cell by its rule.
 func (r *Row) apply(rules []*rule, start time.Time) {
 	r.Masked, r.ids, r.codes = nil, nil, nil
-	var compared state.Row
 	for i, c := range r.Raw {
 		if rules[i].level == leftOut {
 			continue
 		}
 		masked, ids := rules[i].mask(r.value(c), start)
 		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
-		compared = append(compared, c)
 		if rules[i].unlinked || !r.isWritten(c) {
 			continue
 		}
 		for _, id := range ids {
-			r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id, Path: c.Path})
+			r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id})
 		}
 		if rules[i].level == opaque {
 			r.codes = append(r.codes, rules[i].codesIn(c)...)
 		}
 	}
-	r.lists = r.listsOf(r.Masked, compared)
 	r.Masked.Sort()
-	r.texts = textsOf(r.Masked)
-	r.text = r.texts[""]
+	r.text = shortened(r.Masked.Text())
 }
 
-// Kind is the same for rows that differ only in their digits, and in what is masked. The row may be nil.
+// shortened returns a hash in the place of a long text, so that using it takes no time that grows with its row.
+func shortened(text string) string {
+	const maxLen = 512
+	if len(text) <= maxLen {
+		return text
+	}
+	sum := sha256.Sum256([]byte(text))
+	return text[:maxLen/2] + string(sum[:])
+}
+
+// Kind is the same for rows that differ only in their digits, in what is masked, and in their elements. The row may be
+// nil.
 func (r *Row) Kind() string {
 	if r == nil {
 		return ""
 	}
-	return strings.Map(withoutDigits, byElement(r.Masked)[""].Text())
+	own := slices.DeleteFunc(slices.Clone(r.Masked), func(c state.Cell) bool { return c.Path != "" })
+	return shortened(strings.Map(withoutDigits, own.Text()))
+}
+
+// ownColumns returns the compared columns of an element, without the key of a response.
+func (r *Row) ownColumns() []string {
+	columns := state.Columns(r.Masked)
+	if r.Table.Origin != state.Response {
+		return columns
+	}
+	return slices.DeleteFunc(columns, func(name string) bool { return slices.Contains(r.Table.Key, name) })
 }
 
 // Same reports whether two rows agree. They may be of different runs.
 func (r *Row) Same(other *Row) bool { return r.text == other.text && r.Table.ID() == other.Table.ID() }
 
-// Differing returns the columns in which two rows differ. If all columns have the same values, it returns the columns
-// whose values are in other elements.
+// Differing returns the columns in which two rows differ.
 func (r *Row) Differing(other *Row) []string {
-	columns := differingColumns(r.Masked, other.Masked)
-	if len(columns) == 0 && r.text != other.text {
-		return r.movedColumns(other)
-	}
-	return columns
-}
-
-// differingColumns returns the columns that have other values in two rows, in whichever elements.
-func differingColumns(a, b state.Row) []string {
-	text := func(c state.Cell) string { return c.Column + "ÿ" + c.Value }
-	return state.Columns(state.Subtract(a, b, text), state.Subtract(b, a, text))
+	text := func(c state.Cell) string { return c.Column + "\xff" + c.Value }
+	return state.Columns(state.Subtract(r.Masked, other.Masked, text), state.Subtract(other.Masked, r.Masked, text))
 }
 
 // key returns the values that identify a row in any run, or "" if it has none or they are generated.

@@ -35,7 +35,6 @@ type rule struct {
 	// These are set only for columns.
 	unlinked bool // its ids lead to other rows from run to run
 	anyTime  bool // its times vary by more than the delays explain
-	anyOrder bool // the same requests leave its list in different orders
 	optional bool // some runs replace its value, and others don't
 }
 

@@ -15,14 +15,14 @@ type shape struct{ table, text string }
 // learnSteady notes which rows of background tables are there equally often in all runs of a group.
 func (m *Model) learnSteady(g Group) {
 	counts, examples := make(map[shape][]int), make(map[shape]*Row)
-	for i, changes := range g.all() {
+	for i, changes := range m.allSplit(g.all()) {
 		for _, d := range changes {
-			if !m.background[d.ID()] {
+			if !m.background[d.ListID()] {
 				continue
 			}
 			r := m.rowsOf(d)
 			for _, row := range slices.Concat(r.written, r.replaced) {
-				own := shape{d.ID(), row.text}
+				own := shape{d.ListID(), row.text}
 				if counts[own] == nil {
 					counts[own] = make([]int, len(g.all()))
 				}
@@ -43,13 +43,13 @@ func (m *Model) learnSteady(g Group) {
 // isRoutine reports whether a row of a background table may have come without any request. For example, a table
 // of jobs has one for each round of a periodic job, beside those that requests have put there.
 func (m *Model) isRoutine(row *Row) bool {
-	if steady, known := m.steady[shape{row.Table.ID(), row.text}]; known {
+	if steady, known := m.steady[shape{row.Table.ListID(), row.text}]; known {
 		return !steady
 	}
 	if mentions(row.Raw, func(word string) bool { return slices.Contains(m.Names, word) }) {
 		return false
 	}
-	examples := m.routine[row.Table.ID()]
+	examples := m.routine[row.Table.ListID()]
 	// If there are none, the GET requests write its rows.
 	return examples == nil || slices.ContainsFunc(examples, row.resembles)
 }
@@ -93,7 +93,7 @@ func (m *Model) dropRepeats(v view, tables []string) {
 		r := v[table]
 		var earlier []*Row
 		for _, row := range r.earlier {
-			earlier = append(earlier, m.mask(&Row{Table: row.Table, Raw: row.Raw}, table))
+			earlier = append(earlier, m.mask(&Row{Table: row.Table, Raw: row.Raw, owner: row.owner}, row.Table.ID()))
 		}
 		for i, shared := range r.written {
 			own := *shared

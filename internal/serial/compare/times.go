@@ -214,8 +214,8 @@ func parseTimeOfDay(word string, day time.Time) (_ time.Time, ok bool) {
 }
 
 // behindMasks returns how two rows that agree differ in their masked values, or nil.
-func (m *Model) behindMasks(got, want *Row) []Difference {
-	id, all := want.Table.ID(), m.reordered(got, want)
+func (m *Model) behindMasks(got, want *Row) (all []Difference) {
+	id := want.Table.ID()
 	for _, name := range state.Columns(want.Masked) {
 		r := m.rules[column{id, name}]
 		if masked, _ := want.Value(name); r == nil || !strings.Contains(masked, Blank) {
@@ -334,18 +334,23 @@ func (m *Model) learnTimes(g Group) {
 			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
 			r.optional = r.optional || d.Unchanged
 			r.anyTime = r.anyTime || d.Later != 0
-			r.anyOrder = r.anyOrder || d.Reordered
+		}
+		for _, d := range m.diffLists(a, b, diffRows(a, b)) {
+			m.anyOrder[d.Table().ListID()] = m.anyOrder[d.Table().ListID()] || d.Reordered
 		}
 	}
 }
 
 func (m *Model) learnHeartbeats(g Group) {
-	for _, d := range slices.Concat(g.all()...).Only(state.Stored) {
+	for _, d := range slices.Concat(m.allSplit(g.all())...).Only(state.Stored) {
+		if d.List != "" && (d.Changes != nil || d.Reordered != nil) {
+			m.anyOrder[d.ListID()] = true
+		}
 		for _, row := range rawRows(d).written {
 			for _, c := range row.Raw {
 				if row.before != nil && row.isWritten(c) {
 					r := m.rules[column{d.ID(), c.Column}]
-					r.optional, r.anyTime, r.anyOrder = true, true, true
+					r.optional, r.anyTime = true, true
 				}
 			}
 		}

@@ -18,23 +18,47 @@ type Logins interface {
 	LogInAgain(setup []int)
 }
 
-// logInAgain reports whether the client has tried that.
+// logInAgain reports whether the client has tried that, and the data could be read meanwhile.
 func (c *check) logInAgain() bool {
 	logins, ok := c.Clients.(Logins)
 	if !ok || c.history.LostLogin || c.inside.Faults() == 0 {
 		return false
 	}
-	before, err := c.readRawChanges()
+	first, err := c.observeLogin(logins)
 	if err != nil {
 		return false
 	}
-	logins.LogInAgain(c.history.Scenario.Setup)
-	time.Sleep(c.settle)
-	after, err := c.readRawChanges()
-	if err == nil {
-		c.detours = append(c.detours, state.Detour{Before: before, After: after})
+	c.detours = append(c.detours, first.atOnce)
+	if len(first.later.Columns()) == 0 {
+		return true
+	}
+	// The work of a login follows each login, but that of a job which was due just then does not.
+	if second, err := c.observeLogin(logins); err == nil {
+		first.later.Within, second.later.Within = second.columns(), first.columns()
+		c.detours = append(c.detours, first.later, second.atOnce, second.later)
 	}
 	return true
+}
+
+// A login has what has changed until its last response, and what has changed in the time for its work.
+type login struct{ atOnce, later state.Detour }
+
+func (l login) columns() map[string][]string {
+	return state.Detour{Before: l.atOnce.Before, After: l.later.After}.Columns()
+}
+
+func (c *check) observeLogin(logins Logins) (l login, err error) {
+	if l.atOnce.Before, err = c.readRawChanges(); err != nil {
+		return l, err
+	}
+	logins.LogInAgain(c.history.Scenario.Setup)
+	if l.atOnce.After, err = c.readRawChanges(); err != nil {
+		return l, err
+	}
+	time.Sleep(c.settle)
+	l.later.Before = l.atOnce.After
+	l.later.After, err = c.readRawChanges()
+	return l, err
 }
 
 // readResultsLoggedIn is like readResults. If the references may send a request at some stage that the client may not,

@@ -22,6 +22,8 @@ type Delta struct {
 	Changes []Change      `json:",omitempty"`
 	// HasDetourRows says that a [Detour] has added some of Rows, which stand for earlier ones.
 	HasDetourRows bool `json:",omitempty"`
+	// These are for a list. RowOwners has the owner of each of Rows, and Reordered the owners that have an order.
+	RowOwners, Reordered []*Owner `json:"-"`
 }
 
 // A Change is an inserted, updated or deleted row.
@@ -30,6 +32,8 @@ type Change struct {
 	Before, After Row
 	// Seen says for each cell of After how long after Delta.Began its value was first read.
 	Seen []time.Duration `json:",omitempty"`
+	// Owner is nil unless the row is an element of a list.
+	Owner *Owner `json:"-"`
 }
 
 // Written returns the cells of After that Before lacks.

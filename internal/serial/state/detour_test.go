@@ -1,6 +1,7 @@
 package state
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
@@ -24,6 +25,10 @@ func TestDetourIsUndone(t *testing.T) {
 			`[{"id": 2}]`, `[{"id": 2}]`},
 		{"an insert of a row that others insert too", `[{"n": 1}]`, `[{"n": 1}, {"n": 1}]`, `[{"n": 1}, {"n": 1}, {"n": 1}]`,
 			`[{"n": 1}, {"n": 1}]`},
+		{"an element beside a later one", `[{"id": 1, "l": [1]}]`, `[{"id": 1, "l": [1, 2]}]`,
+			`[{"id": 1, "l": [1, 2], "m": [2]}]`, `[{"id": 1, "l": [1], "m": [2]}]`},
+		{"a key beside a later one", `[{"id": 1, "l": {"k1000": 1}}]`, `[{"id": 1, "l": {"k1000": 1, "k2000": 1}}]`,
+			`[{"id": 1, "l": {"k1000": 1, "k2000": 1, "k3000": 1}}]`, `[{"id": 1, "l": {"k1000": 1, "k3000": 1}}]`},
 		{"nothing", paid, paid, paid, paid},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -34,10 +39,25 @@ func TestDetourIsUndone(t *testing.T) {
 				}
 				return text
 			}
-			got, want := describe(Detour{read(row.before), read(row.after)}.Undo(read(row.later))), describe(read(row.want))
+			got, want := describe(Detour{Before: read(row.before), After: read(row.after)}.Undo(read(row.later))), describe(read(row.want))
 			if got != want {
 				t.Errorf("the changes are %s; want %s", got, want)
 			}
 		})
+	}
+}
+
+func TestDetourWithinTheColumnsOfAnother(t *testing.T) {
+	tracker := NewTracker(Tables("rest", `{"carts": [{"old": true}], "mails": [], "logins": 1, "round": 1}`), time.Time{})
+	read := func(text string) Changes { return tracker.Changes(Tables("rest", text), time.Time{}) }
+	first := read(`{"carts": [], "mails": [{"n": 1}], "logins": 2, "round": 2}`)
+	second := read(`{"carts": [], "mails": [{"n": 1}, {"n": 2}], "logins": 3, "round": 2}`)
+	detour := Detour{After: first, Within: Detour{Before: first, After: second}.Columns()}
+	var left []string
+	for _, d := range detour.Undo(first) {
+		left = append(left, printed(d.Name, d.ChangedColumns()))
+	}
+	if want := []string{"carts[old]", "mails[]", "rest[round]"}; !slices.Equal(left, want) {
+		t.Errorf("the changes that are left are %q; want %q", left, want)
 	}
 }

@@ -100,13 +100,10 @@ func (r Row) flatten(at position, v any, split *[]Row) Row {
 		}
 	case []any:
 		for i, element := range v {
-			switch {
-			case split != nil:
+			if split != nil {
 				*split = append(*split, Row{}.flatten(at, element, nil))
-			case isComposite(element):
+			} else {
 				r = r.flatten(at.index(strconv.Itoa(i)), element, nil)
-			default:
-				r = r.flatten(at, element, nil)
 			}
 		}
 	default:
@@ -126,14 +123,6 @@ func (r Row) flattenEntry(at position, name string, v any, split *[]Row) Row {
 		*split = append(*split, Row{key}.flatten(at, element, nil))
 	}
 	return r
-}
-
-func isComposite(v any) bool {
-	switch v.(type) {
-	case map[string]any, []any:
-		return true
-	}
-	return false
 }
 
 func hasOnlyEmptyObjects(object map[string]any) bool {

@@ -1,6 +1,9 @@
 package state
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+)
 
 // A column says too little about a value of nested JSON, since all elements of a list share their columns. So such a
 // cell also has a path, which is a step for each field, list and key on the way to it. Each step begins with stepMark,
@@ -9,24 +12,47 @@ const (
 	stepMark = "\x1f"
 
 	fieldStep = "." // a field of an object
-	indexStep = "#" // an object or a list within a list
+	indexStep = "#" // an element of a list
 	keyStep   = "*" // a field whose name is data, so that its object is a list of its values
 )
 
 // KeyField is the field that holds a name which is data; see [Row.WithKeys].
 const KeyField = "key"
 
-// Element names the innermost element of a list to which the cell belongs. It is "" for the row itself.
-func (c Cell) Element() string { return innermostElement(c.Path) }
+// indexMark stands for an index in [Table.List].
+const indexMark = "[]"
 
-// IsUnderKey reports whether the cell is within a field whose name is data.
-func (c Cell) IsUnderKey() bool { return strings.Contains(c.Path, stepMark+keyStep) }
-
-// Parent returns the element that holds another one, or "" for the row itself.
-func Parent(element string) string {
-	return innermostElement(element[:max(strings.LastIndex(element, stepMark), 0)])
+// parentOf returns the path of the element that holds another one, or "" for the row itself.
+func parentOf(element string) string {
+	return innermostElement(element[:strings.LastIndex(element, stepMark)])
 }
 
+// lastStepOf returns the last step to an element if that is a name, or else its index.
+func lastStepOf(element string) (key string, index int) {
+	last := element[strings.LastIndex(element, stepMark)+len(stepMark):]
+	if number, ok := strings.CutPrefix(last, indexStep); ok {
+		index, _ = strconv.Atoi(number) // flatten has written it
+		return "", index
+	}
+	return last, 0
+}
+
+// listOf returns the [Table.List] that has an element.
+func listOf(element string) (list string) {
+	for _, step := range strings.Split(element, stepMark)[1:] {
+		switch step[:1] {
+		case indexStep:
+			list += indexMark
+		case keyStep:
+			list += fieldStep + keyStep
+		default:
+			list += step
+		}
+	}
+	return list
+}
+
+// innermostElement returns the path of the innermost element on a path. It is "" for the row itself.
 func innermostElement(path string) string {
 	for path != "" {
 		last := strings.LastIndex(path, stepMark)

@@ -22,6 +22,9 @@ type Table struct {
 	Server   string `json:",omitempty"`
 	Database string `json:",omitempty"`
 	Origin   Origin `json:",omitempty"`
+	// List is empty unless the rows are the elements of a list in the table's rows; see [Changes.Split]. It is a text
+	// such as ".lines[]" or ".cards.*".
+	List string `json:"-"`
 	// Sent says that its rows are what the program has sent to somebody else, such as mails.
 	Sent bool `json:",omitempty"`
 	// MayBeCache says that programs also keep caches in such a store. The table is one if a GET request writes it.
@@ -45,8 +48,11 @@ const (
 	Response               // it has the responses to a request of a scenario
 )
 
-// ID is the same for a table in all states of a system.
+// ID is the same for a table in all states of a system, and for its lists.
 func (t *Table) ID() string { return t.Server + "/" + t.Database + "/" + t.Name }
+
+// ListID is like ID, but tells the lists of a table from it and from each other.
+func (t *Table) ListID() string { return t.ID() + t.List }
 
 // Table returns the table that has the ID of a given one, and adds that one if there is none.
 func (s *State) Table(like Table) *Table {
@@ -66,7 +72,7 @@ type Row []Cell
 // A Cell is one value of a row, as valid UTF-8.
 type Cell struct {
 	Column, Value string
-	// Path is empty unless the value is in an element of a list. [Cell.Element] reads it.
+	// Path is empty unless the value is in an element of a list.
 	Path string `json:",omitempty"`
 }
 

@@ -71,21 +71,10 @@ func (t *Tracker) Began() time.Time { return t.began }
 // keeps its delta, so that it need not be compared again.
 func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
 	all = Diff(t.start, s)
-	byID := make(map[string]*Delta)
 	for _, d := range all {
 		d.Began, d.Skipped = t.began, t.Skipped
-		byID[d.ID()] = d
 	}
-	wanted := t.referredTo(all)
-	for i, table := range t.start {
-		whole := t.Whole != nil && t.Whole(table.Name) && len(table.Rows) <= MaxEarlierRows
-		for k, row := range table.Rows {
-			if whole || wanted[holder{i, k}] {
-				d := byID[table.ID()]
-				d.Rows = append(d.Rows, row)
-			}
-		}
-	}
+	t.addEarlierRows(all)
 	replace := hostReplacer(t.Aliases)
 	for i, d := range all {
 		t.complete(d, now, replace)
@@ -95,6 +84,24 @@ func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
 		all[i] = t.latest[d.ID()]
 	}
 	return all
+}
+
+// addEarlierRows sets the Rows of some deltas, among which is one for each table of the start.
+func (t *Tracker) addEarlierRows(all Changes) {
+	byID := make(map[string]*Delta)
+	for _, d := range all {
+		byID[d.ListID()] = d
+	}
+	wanted := t.referredTo(all)
+	for i, table := range t.start {
+		d := byID[table.ListID()]
+		whole := t.Whole != nil && t.Whole(table.Name) && len(table.Rows) <= MaxEarlierRows
+		for k, row := range table.Rows {
+			if whole || wanted[holder{i, k}] {
+				d.Rows = append(d.Rows, row)
+			}
+		}
+	}
 }
 
 // referredTo returns the earlier rows whose ids are among the new values of some changes.
