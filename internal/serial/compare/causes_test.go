@@ -214,3 +214,15 @@ func TestValuesThatAreApart(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysThatLookDifferentHaveOneStructure(t *testing.T) {
+	order := func(id string) state.Changes {
+		return inRun(0, `{"orders": {"`+id+`": {"note": "n", "lines": [{"sku": "mug"}, {"sku": "pot"}]}}}`)
+	}
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{order("a1fe"), order("b7cc")}, Twins: []state.Changes{order("c3d0")},
+	}})
+	if got := summary(m.Diff(order("4821"), order("a1fe"))); got != "" {
+		t.Errorf("an id of digits has the difference %q", got)
+	}
+}

@@ -115,14 +115,18 @@ func (r Row) flatten(at position, v any, split *[]Row) Row {
 // flattenEntry is like flatten for the value of a field whose name is data. Each row that it adds to gets that name.
 func (r Row) flattenEntry(at position, name string, v any, split *[]Row) Row {
 	key := at.field(KeyField).cell(name)
-	list, _ := v.([]any)
-	if split == nil || len(list) == 0 {
+	if split == nil {
 		return append(r, key).flatten(at, v, nil)
 	}
-	for _, element := range list {
-		*split = append(*split, Row{key}.flatten(at, element, nil))
+	var rows []Row
+	own := Row{}.flatten(at, v, &rows)
+	for _, row := range rows {
+		*split = append(*split, append(Row{key}, row...))
 	}
-	return r
+	if len(own) == 0 && rows != nil {
+		return r
+	}
+	return append(append(r, key), own...)
 }
 
 func hasOnlyEmptyObjects(object map[string]any) bool {
