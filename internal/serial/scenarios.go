@@ -232,6 +232,7 @@ func (l *lister) addRepeats(t *trial) {
 // may be about the same row.
 func (l *lister) addJobs(t *trial) {
 	first := l.send(t.action, plan.Afterwards)
+	alone := l.describe(results.Alone, results.SameRows, t.setup, first)
 	for _, found := range t.jobs {
 		var skips []plan.Step
 		for _, step := range found.skips {
@@ -240,7 +241,7 @@ func (l *lister) addJobs(t *trial) {
 		l.add(results.Job, results.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
 		var setup []int // that gives the job its work
 		if found.isOwn {
-			l.list[len(l.list)-1].Single = l.list[slices.Index(l.profile.allTrials(), t)].Opening // which it has alone
+			l.list[len(l.list)-1].Single = alone.Opening
 			setup = union(t.setup, []int{t.action})
 			twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
 			l.add(results.Batch, results.SameTables, t.setup, append(twoRows, skips...)...)
@@ -274,8 +275,14 @@ func (l *lister) addPairs(t *trial) {
 	}
 }
 
-// add lists a scenario. Its setup gets steps only for the actions that its requests don't need anyway.
 func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []int, steps ...plan.Step) {
+	l.list = append(l.list, l.describe(purpose, overlap, setup, steps...))
+}
+
+// describe returns a scenario. Its setup gets steps only for the actions that its requests don't need anyway.
+func (l *lister) describe(
+	purpose results.Purpose, overlap results.Overlap, setup []int, steps ...plan.Step,
+) results.Scenario {
 	needed := l.resolve(l.profile, plan.Scenario{Steps: steps}).Setup
 	var named plan.Scenario
 	for _, action := range setup {
@@ -308,7 +315,7 @@ func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []i
 	if purpose == results.Batch {
 		listed.Single = opening(plan.Next)
 	}
-	l.list = append(l.list, listed)
+	return listed
 }
 
 // overlap says how much data two writes have in common.

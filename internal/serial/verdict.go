@@ -154,39 +154,6 @@ func withoutMarks(findings []Finding, isGone func(mark) bool) (left []Finding) {
 	return left
 }
 
-// judgeRetry tells a request that is unfinished from a broken promise. The client of such a request got an error, and
-// its retry completes the work.
-func (s *Spec) judgeRetry(h History, v *Verdict) {
-	if len(v.Findings) != 1 || v.Findings[0].Kind != results.PartialEffect || h.Ending != Extended {
-		return
-	}
-	open := slices.IndexFunc(h.Calls, func(c Call) bool { return c.Outcome.IsOpen() && !s.Actions[c.Action].Reads })
-	if open < 0 {
-		return
-	}
-	call := h.Calls[open]
-	if slices.ContainsFunc(h.Calls, func(c Call) bool { return c.Input == call.Input && c.Outcome == Accepted }) {
-		return
-	}
-	if h.Retry == nil {
-		v.Unfinished = &call
-		return
-	}
-	retry := h.Retry.Call
-	if retry.Outcome != Accepted {
-		return
-	}
-	// The attempts together have to leave what one request does.
-	retry.Step = call.Step
-	h.Calls = append(slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Input == call.Input }), retry)
-	for _, stage := range []Stage{AfterSteps, AfterMinutes, AfterHours} {
-		if j := s.newJudge(h, stage, quick); j.explaining(h.Retry.Changes, j.diff) != nil {
-			v.Findings[0].completeByRetry(s.Actions[call.Action].Name)
-			return
-		}
-	}
-}
-
 // failingRequests returns a finding for each write of a scenario that is not accepted even without faults. All that
 // the worlds would show of it is that it has no effect.
 func (s *Spec) failingRequests(p *profile, h History) (findings []Finding) {

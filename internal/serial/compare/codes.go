@@ -11,6 +11,7 @@ import (
 
 // A code is random, but so short that two rows may draw the same one. So it can't be followed like an id, which must
 // lead to one row only. But where each reference has copied a code, as from a row to its response, any run has to.
+// The same holds for a copy in another form; see forms.go.
 
 // A route leads from the column with the copy of a code to the column that owns it.
 type route struct{ from, to column }
@@ -27,12 +28,34 @@ func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 	return codes
 }
 
-func codesOf(r *Row) []state.Cell { return r.codes }
+func randomWordsOf(r *Row) []state.Cell { return slices.Concat(r.ids, r.codes) }
+
+// codes returns the cells that have each code, in any form. An id counts as a code where it has two forms.
+func (v view) codes() map[string][]mention {
+	byWord, byCode := v.mentions(randomWordsOf), v.mentions(func(r *Row) []state.Cell { return r.codes })
+	var lengths []int
+	for word := range byWord {
+		lengths = append(lengths, len(word))
+	}
+	lengths = slices.Compact(slices.Sorted(slices.Values(lengths)))
+	for _, word := range slices.Sorted(maps.Keys(byWord)) {
+		for _, form := range formsOf(word, lengths) {
+			if byWord[form] == nil {
+				continue
+			}
+			if byCode[form] == nil {
+				byCode[form] = slices.Clone(byWord[form])
+			}
+			byCode[form] = append(byCode[form], byWord[word]...)
+		}
+	}
+	return byCode
+}
 
 // copies returns the references by codes. It leaves out a code that several rows of one column have.
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
-	for code, mentions := range v.mentions(codesOf) {
+	for code, mentions := range v.codes() {
 		mentions = slices.Compact(mentions) // a text may have its code twice
 		columns := make(map[column]bool)
 		for _, m := range mentions {
@@ -53,7 +76,7 @@ func missingCopies(got, want view) (missing []reference) {
 	}
 	codes := make(map[string][]string) // by the texts of their mentions
 	isAt := make(map[[2]string]bool)   // by such a text and a code
-	for code, mentions := range got.mentions(codesOf) {
+	for code, mentions := range got.codes() {
 		for _, m := range mentions {
 			text := m.text()
 			codes[text], isAt[[2]string{text, code}] = append(codes[text], code), true
@@ -104,7 +127,7 @@ func (m *Model) learnCopies(groups []Group) {
 	}
 	for _, g := range groups {
 		first := m.view(g.Runs[0], g.Runs[0])
-		inFirst := first.mentions(codesOf)
+		inFirst := first.codes()
 		if len(inFirst) == 0 {
 			continue
 		}

@@ -2,9 +2,11 @@ package compare
 
 import (
 	"cmp"
+	"crypto/md5"
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -140,4 +142,45 @@ func TestSecretIsNotItsHash(t *testing.T) {
 	if got := summary(m.Diff(keys(2, false), wanted)); got == "" {
 		t.Error("a key that is stored as it is makes no difference")
 	}
+}
+
+func TestCopyInAnotherForm(t *testing.T) {
+	id := func(draw int) string {
+		sum := sha256.Sum256([]byte{byte(draw)})
+		return fmt.Sprintf("%x-%x", sum[:4], sum[4:16])
+	}
+	code := func(draw int) string { return fmt.Sprint(104729 + 111317*draw) }
+	encode := func(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
+	for name, c := range map[string]struct {
+		draw func(int) string
+		show func(string) string
+	}{
+		"in groups":      {code, func(c string) string { return "Your code is " + c[:3] + " " + c[3:] }},
+		"as its MD5":     {code, func(c string) string { return fmt.Sprintf("%x", md5.Sum([]byte(c))) }},
+		"its beginning":  {id, func(id string) string { return "Order " + strings.ToUpper(id[:8]) }},
+		"without dashes": {id, func(id string) string { return strings.ReplaceAll(id, "-", "") }},
+		"in Base64":      {id, func(id string) string { return encode("Order:" + id) }},
+		"in a token":     {id, func(id string) string { return "eyJhbGciOiJub25lIn0." + encode(`{"sub":"`+id+`"}`) }},
+	} {
+		run := func(stored, shown int) state.Changes {
+			const form = `{"orders": [{"ref": %q}], "texts": [{"text": %q}]}`
+			return inRun(0, fmt.Sprintf(form, c.draw(stored), c.show(c.draw(shown))))
+		}
+		m := Learn(Options{Start: start}, []Group{{
+			Runs: []state.Changes{run(0, 0), run(1, 1)}, Twins: []state.Changes{run(2, 2)},
+		}})
+		right, wrong := summary(m.Diff(run(3, 3), run(0, 0))), summary(m.Diff(run(3, 4), run(0, 0)))
+		if right != "" || wrong != "link texts.text" {
+			t.Errorf("%s: the right copy has the difference %q, and another one %q", name, right, wrong)
+		}
+	}
+}
+
+func FuzzForms(f *testing.F) {
+	f.Add("eyJhbGciOiJub25lIn0.T3JkZXI6MTIz=", 8)
+	f.Fuzz(func(t *testing.T, word string, length int) {
+		if slices.Contains(formsOf(word, []int{length}), word) {
+			t.Errorf("%q is another form of itself", word)
+		}
+	})
 }

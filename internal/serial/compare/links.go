@@ -2,9 +2,6 @@ package compare
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/base64"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,7 +25,6 @@ type mention struct {
 	row     *Row
 	column  column
 	earlier bool // the row had the id before the scenario began
-	isHash  bool // the cell has only the hash of the id
 }
 
 // rank is lowest for the mention that is most likely the id's own row.
@@ -48,9 +44,6 @@ func (m mention) rank() int {
 
 func (m mention) text() string {
 	text := m.column.table + "\xff" + m.column.name + "\xff" + m.row.text
-	if m.isHash {
-		text += "\xffhash"
-	}
 	if m.row.owner != nil {
 		text += "\xff" + m.row.owner.text
 	}
@@ -94,43 +87,14 @@ func (v view) mentions(wordsOf func(*Row) []state.Cell) map[string][]mention {
 	return byWord
 }
 
-// references returns the references to other rows that a run has written, in no order. The hash of a secret leads to
-// that secret, so a client has to get the key whose hash is stored.
+// references returns the references to other rows that a run has written, in no order.
 func (v view) references() (all []reference) {
-	byID := v.mentions(idsOf)
-	for _, id := range slices.Sorted(maps.Keys(byID)) {
-		for _, hash := range hashesOf(id) {
-			if byID[id] == nil { // it is a hash itself
-				break
-			}
-			for _, m := range byID[hash] {
-				m.isHash = true
-				byID[id] = append(byID[id], m)
-			}
-			delete(byID, hash)
-		}
-	}
-	for _, mentions := range byID {
+	for _, mentions := range v.mentions(idsOf) {
 		if len(mentions) > 1 {
 			all = append(all, referencesAmong(mentions)...)
 		}
 	}
 	return all
-}
-
-// hashesOf returns the usual ways to write the SHA-256 of a secret. It returns none for an id that
-// is too short for one.
-func hashesOf(id string) []string {
-	const shortest = 16
-	if len(id) < shortest {
-		return nil
-	}
-	sum := sha256.Sum256([]byte(id))
-	digits := hex.EncodeToString(sum[:])
-	inBytea := "x" + digits // PostgreSQL begins with \x, and the backslash is no part of a word
-	return []string{
-		digits, inBytea, base64.StdEncoding.EncodeToString(sum[:]), base64.RawURLEncoding.EncodeToString(sum[:]),
-	}
 }
 
 func referencesAmong(mentions []mention) (all []reference) {

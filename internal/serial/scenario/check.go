@@ -49,6 +49,7 @@ func (c *check) judge() {
 			c.history.Readings = []serial.Reading{c.latest}
 			c.report(c.verdict())
 			c.checkWorkers(workers)
+			c.checkBlockedRetry()
 			return
 		}
 	} else { // its references have these rounds too, and more rows may become due in them
@@ -161,6 +162,27 @@ func (c *check) retryInTheEnd(failed serial.Call) bool {
 	retry.Changes = append(stored, c.readResults()...)
 	c.history.Retry = retry
 	return true
+}
+
+// checkBlockedRetry fails the world if a request that has had no effect still gets a conflict hours later.
+func (c *check) checkBlockedRetry() {
+	if !slices.ContainsFunc(c.history.Calls, func(call serial.Call) bool { return call.Outcome == serial.Conflict }) {
+		return
+	}
+	blocked := ask(c.run, func(s *serial.Spec) (*serial.Call, []serial.Script) { return s.Blocked(c.history) })
+	if blocked == nil {
+		return
+	}
+	var last serial.Call
+	c.inside.Mark(faults.Retrying)
+	isFree := c.repeat(func() bool {
+		last = c.callAgain(*blocked)
+		return last.Outcome != serial.Conflict
+	})
+	if !isFree {
+		c.failToRecover(time.Since(c.healed), fmt.Sprintf("%s has had no effect, but each retry still gets %s",
+			c.Actions[last.Action].Name, last.Text))
+	}
 }
 
 // judgeBurst fails the world if a burst has exceeded a limit, or has stopped the system.

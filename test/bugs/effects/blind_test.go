@@ -130,6 +130,30 @@ func TestWorkerThatNoFinalRequestReaches(t *testing.T) {
 	s.test(t, `^no recovery: .* a worker has stopped`)
 }
 
+// An error leaves the key of its request in flight, so that each retry gets a conflict.
+func TestKeyThatStaysInFlight(t *testing.T) {
+	expiring := func(after time.Duration) shop {
+		type key struct {
+			db   *database // which tells the worlds apart
+			text string
+		}
+		var taken sync.Map
+		return shop{storm: sim.Storm{Kinds: []string{"reset-conns"}}, order: func(db *database, text string) error {
+			if at, isTaken := taken.Load(key{db, text}); isTaken && time.Since(at.(time.Time)) < after {
+				return errInFlight
+			}
+			taken.Store(key{db, text}, time.Now())
+			err := db.do(func(d *data) { d.place(text) })
+			if err == nil {
+				taken.Delete(key{db, text})
+			}
+			return err
+		}}
+	}
+	expiring(time.Hour).test(t, "")
+	expiring(forEver).test(t, `^no recovery: .* has had no effect, but each retry still gets 409`)
+}
+
 func shipOnce(db *database, o *order, acceptsRepeat bool) (ok bool) {
 	err := db.do(func(d *data) {
 		ok = o.Status == "placed" || acceptsRepeat

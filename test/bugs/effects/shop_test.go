@@ -187,7 +187,10 @@ type shop struct {
 	accept           string
 }
 
-var errRefused = errors.New("the order is refused")
+var (
+	errRefused  = errors.New("the order is refused")
+	errInFlight = errors.New("another request has that key")
+)
 
 func (s shop) serve(db *database) error {
 	if s.restartTakes > 0 {
@@ -212,6 +215,8 @@ func (s shop) serve(db *database) error {
 		}
 		if errors.Is(err, errRefused) {
 			w.WriteHeader(http.StatusUnprocessableEntity)
+		} else if errors.Is(err, errInFlight) {
+			w.WriteHeader(http.StatusConflict)
 		} else if err != nil {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
