@@ -88,18 +88,6 @@ func TestSecondReadingMakesNoKeyConstant(t *testing.T) {
 	}
 }
 
-func TestFamilyOfKeysWithAnIDThatLooksLikeAWord(t *testing.T) {
-	family := func(name, key string) state.Changes {
-		rows := []state.Row{state.Row{}.With("key", key).With("value", "1")}
-		return state.Diff(nil, state.State{{Name: name, MayBeCache: true, Rows: rows}})
-	}
-	known := inRun(0, `{"url:*:hits": [{"key": "url:a1:hits"}]}`)
-	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{known}, Twins: []state.Changes{known}}})
-	if d := m.WithKeys(family("url:banana:hits", "url:banana:hits"))[0]; d.Name != "url:*:hits" || len(d.Written()[0]) != 2 {
-		t.Errorf("the table is %s, with the rows %v", d.Name, d.Written())
-	}
-}
-
 func TestRowsMayNameASecondLogin(t *testing.T) {
 	const before, logins = `{"logins": [{"id": $A}]}`, `{"logins": [{"id": $A}, {"id": $B}]`
 	const wanted = `{"logins": [{"id": $A}], "orders": [{"n": 1, "by": $A}, {"n": 2, "by": $A}]}`

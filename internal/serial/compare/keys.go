@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,7 +11,8 @@ import (
 
 // An id may be a part of a name: the key of an object in JSON, or a segment in the path of an outside request. No other
 // run has such a column or such a table. So wherever a twin has other names than its original, the names become values,
-// as in the table "PUT search.example/docs/*" and the column "cards.*.key".
+// as in the table "PUT search.example/docs/*" and the column "cards.*.key". The same goes for a part of a key
+// in Redis (families.go).
 
 // A stem is what comes before a part of a name. It is the beginning of a table's name within a server, or an object
 // within a table.
@@ -38,9 +40,10 @@ const pathColumn = "(path)"
 func (m *Model) learnKeys(groups []Group) []Group {
 	const maxDepth = 4 // of names that are data within others
 	m.keys, m.keyed = make(keyedNames), make(map[[2]*state.Delta]*state.Delta)
+	m.families = make(map[*state.Delta][]*state.Delta)
 	for range maxDepth {
 		found := m.findKeys(groups)
-		if len(found) == len(m.keys) {
+		if maps.EqualFunc(found, m.keys, maps.Equal) {
 			break
 		}
 		m.keys = found
@@ -62,7 +65,8 @@ func (m *Model) allWithKeys(runs []state.Changes) (all []state.Changes) {
 
 // findKeys returns the stems after which a twin lacks a part of its original, and has another one instead.
 func (m *Model) findKeys(groups []Group) keyedNames {
-	constant, replaced := make(keyedNames), make(keyedNames)
+	starred, constant := m.Ignore.declaredKeys()
+	replaced, ofSetup := make(keyedNames), make(keyedNames)
 	for _, g := range groups {
 		if g.Twins == nil || g.IsReread {
 			continue
@@ -72,8 +76,14 @@ func (m *Model) findKeys(groups []Group) keyedNames {
 		for i, run := range g.Twins {
 			twins[i] = m.partsOf(run)
 		}
+		anew := m.partsOf(g.Anew)
 		for s, parts := range own {
 			for part := range parts {
+				// The twins of an existing test share the ids that it has made before they part.
+				if s.scope == familyScope && !anew[s][part] && hasMore(anew[s], parts) {
+					replaced.add(s, part)
+					ofSetup.add(s, part)
+				}
 				lacking := slices.IndexFunc(twins, func(other keyedNames) bool { return !other[s][part] })
 				if lacking < 0 {
 					constant.add(s, part)
@@ -85,6 +95,7 @@ func (m *Model) findKeys(groups []Group) keyedNames {
 	}
 	found := make(keyedNames)
 	for s, parts := range constant {
+		maps.DeleteFunc(parts, func(part string, _ bool) bool { return ofSetup[s][part] })
 		if s.isOfName && s.text != "" && parts["*"] { // a store has taken other parts there for ids
 			found[s] = parts
 		}
@@ -94,6 +105,10 @@ func (m *Model) findKeys(groups []Group) keyedNames {
 			constant.add(s, state.KeyField)
 			found[s] = constant[s]
 		}
+	}
+	for _, s := range starred {
+		constant.add(s, "*")
+		found[s] = constant[s]
 	}
 	return found
 }
@@ -115,7 +130,9 @@ func (m *Model) partsOf(run state.Changes) keyedNames {
 		return m.keys.isKey(s, part)
 	}
 	for _, d := range run {
-		withKeys(d, note)
+		for _, d := range byFamily(d, note) {
+			withKeys(d, note)
+		}
 	}
 	return parts
 }
@@ -126,7 +143,7 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 		return run
 	}
 	indexes := make(map[string]int) // by the IDs of tables
-	for _, d := range run {
+	for _, d := range m.allByFamily(run) {
 		alone := m.addKeyed(nil, d)
 		if i, isKnown := indexes[alone.ID()]; isKnown {
 			all[i] = m.addKeyed(all[i], d)
@@ -134,6 +151,24 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 			indexes[alone.ID()] = len(all)
 			all = append(all, alone)
 		}
+	}
+	return all
+}
+
+// allByFamily applies byFamily to each delta of a run. Like addKeyed, it returns the same deltas each time.
+func (m *Model) allByFamily(run state.Changes) (all state.Changes) {
+	if len(m.families) >= 4*maxKept {
+		clear(m.families)
+	}
+	for _, d := range run {
+		tables, isKnown := m.families[d]
+		if !isKnown {
+			tables = byFamily(d, m.keys.isKey)
+		}
+		if d.MayBeCache {
+			m.families[d] = tables
+		}
+		all = append(all, tables...)
 	}
 	return all
 }
@@ -178,10 +213,7 @@ func withKeys(d *state.Delta, isKey func(stem, string) bool) *state.Delta {
 			return isKey(stem{scope: keyed.ID(), text: object}, field)
 		})
 		_, hasPath := row.Value(pathColumn)
-		switch {
-		case row == nil, keyed.Name == d.Name:
-			return row, from
-		case hasPath, d.MayBeCache: // such a store has the whole key in a column
+		if row == nil || keyed.Name == d.Name || hasPath {
 			return row, from
 		}
 		return append(row, state.Cell{Column: pathColumn, Value: d.Name[pathStart(d.Name):]}), append(from, 0)
@@ -212,6 +244,9 @@ func pathStart(name string) int { return max(strings.IndexByte(name, '/'), 0) }
 // nameWithKeys returns the name of a table with a star for each part that is data.
 func nameWithKeys(d *state.Delta, isKey func(stem, string) bool) (name string) {
 	if d.Origin != state.Stored { // the test has named it
+		return d.Name
+	}
+	if d.MayBeCache { // byFamily has named it
 		return d.Name
 	}
 	parts := splitName(d.Name)

@@ -36,6 +36,8 @@ type Model struct {
 	memo *memo
 	// keyed has the latest results of addKeyed.
 	keyed map[[2]*state.Delta]*state.Delta
+	// families has the latest results of byFamily.
+	families map[*state.Delta][]*state.Delta
 }
 
 // WithIgnore returns a model that ignores other entries.

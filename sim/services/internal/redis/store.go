@@ -23,7 +23,7 @@ import (
 //
 // It leaves out the keys that count only through their effects: short-lived keys (package expiry)
 // and queues (queues.go). The others become tables (tables.go), one for each family of keys
-// (family.go).
+// ([state.Family]).
 type store struct {
 	node    *sim.Node
 	port    string
@@ -50,7 +50,7 @@ type key struct {
 }
 
 func (k key) ID() string          { return strconv.Itoa(k.database) + " " + k.name }
-func (k key) Family() string      { return familyOf(k.name) }
+func (k key) Family() string      { return state.Family(k.name, nil) }
 func (k key) Deadline() time.Time { return k.deadline }
 
 // readLimit is how much virtual time a reading gets.
@@ -119,7 +119,7 @@ func (s *store) noteOmitted(ids []keyID, compared []key) {
 		if len(compared) > 0 && compared[0].keyID == id {
 			compared = compared[1:]
 		} else {
-			s.omitted[cmp.Or(libraryOf(id.name), familyOf(id.name))] = true
+			s.omitted[cmp.Or(libraryOf(id.name), state.Family(id.name, nil))] = true
 		}
 	}
 }

@@ -47,7 +47,7 @@ func tablesOf(keys []key) (all state.State) {
 		l := layoutOf(k.dataType)
 		t := &state.Table{
 			Name: k.Family(), Database: fmt.Sprintf("db%d %s", k.database, k.dataType),
-			Key: []string{"key"}, MayBeCache: true,
+			Key: []string{state.FamilyColumn}, MayBeCache: true,
 		}
 		if l.element != "" {
 			t.Key = append(t.Key, l.element)
@@ -58,7 +58,7 @@ func tablesOf(keys []key) (all state.State) {
 		}
 		t = tables[t.ID()]
 		for _, cells := range l.rows(k.value) {
-			row := append(state.Row{{Column: "key", Value: printable(k.name)}}, cells...)
+			row := append(state.Row{{Column: state.FamilyColumn, Value: printable(k.name)}}, cells...)
 			if !k.deadline.IsZero() {
 				row = row.With("expires", "true")
 			}
