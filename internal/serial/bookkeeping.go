@@ -131,7 +131,8 @@ func (s *Spec) isDeletedInTheEnd(t *trial, table *state.Delta) bool {
 	with.Ending = Exploring
 	explored := s.reference(with).Explored
 	hasRows := func(d *state.Delta) bool { return d.ID() == table.ID() && d.Written() != nil }
-	return explored != nil && !slices.ContainsFunc(explored[len(explored)-1].Changes, hasRows)
+	model := s.learn(s.profile().scripts, AfterHours)
+	return explored != nil && !slices.ContainsFunc(model.WithKeys(explored[len(explored)-1].Changes), hasRows)
 }
 
 // countsAttempt reports whether a new row has a higher count where the reference has 0 or 1.

@@ -177,7 +177,7 @@ func (j *judge) abandoning(got state.Changes, diff comparison) *order {
 		if j.history.Scenario.Stored { // the reading may lack the results of GET requests
 			changes = changes.Only(state.Stored)
 		}
-		return j.model.Ignore.Abandoned(changes)
+		return j.model.Ignore.Abandoned(j.model.WithKeys(changes))
 	}
 	for _, o := range j.forbidden {
 		lacking := len(slices.Compact(inputsOfCalls(o.lacks)))

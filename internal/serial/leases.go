@@ -41,10 +41,15 @@ func (s *Spec) cachedIn(scripts ...Script) (all state.Changes) {
 // let rows expire. No request may have an effect on them.
 func (s *Spec) findLeases(p *profile) {
 	var renewed, others []string
-	masks := s.learn(p.scripts, AfterHours).Masks()
+	model := s.learn(p.scripts, AfterHours)
+	masks := model.Masks()
 	times := slices.Concat(masks.Times, masks.AnyTimes)
 	note := func(readings ...state.Changes) (tables []string) {
-		for _, d := range slices.Concat(readings...).Only(state.Stored) {
+		var all state.Changes
+		for _, reading := range readings {
+			all = append(all, model.WithKeys(reading)...)
+		}
+		for _, d := range all.Only(state.Stored) {
 			isTime := func(c state.Cell) bool { // a number is one only if it has moved with the clock
 				return compare.IsTime(c.Value) || slices.Contains(times, d.Name+"."+c.Column)
 			}
@@ -83,7 +88,7 @@ func (s *Spec) findLeases(p *profile) {
 // user's last login does. A lease is renewed by the clock, which meets that moment only by chance.
 func (s *Spec) isRenewedByReads(p *profile, table string) bool {
 	cells := func(reading state.Changes) (all state.Row) {
-		for _, d := range reading {
+		for _, d := range s.learn(p.scripts, AfterHours).WithKeys(reading) {
 			if d.Name == table {
 				all = slices.Concat(all, slices.Concat(d.Written()...))
 			}

@@ -215,6 +215,7 @@ func (m *Model) IsNamedIn(run state.Changes, table string) bool {
 // written to another table, by its generated key or by the value of its request.
 func (m *Model) NamesOtherRow(run state.Changes, table string) bool {
 	names := make(map[string]bool)
+	run = m.WithKeys(run)
 	for _, d := range run {
 		for _, row := range d.Written() {
 			if d.ID() != table && !d.Sent {
