@@ -138,20 +138,31 @@ func TestClusterOfRedisIsNamedAsUnread(t *testing.T) {
 // A redisHandler does the work of a request with a value. Do sends one command, and does nothing after an error.
 type redisHandler func(do func(format string, args ...any) string, value string)
 
+// smallLetters returns an id that only a twin can tell from a word.
+func smallLetters() string {
+	id := make([]byte, 8)
+	rand.Read(id)
+	for i := range id {
+		id[i] = 'a' + id[i]%26
+	}
+	return string(id)
+}
+
 // keptInRedis returns a test of a service that has all of its data in Redis. Beside that data, it has a rate limit, a
 // token, a heartbeat and a cache, which may all differ after a fault.
 func keptInRedis(handle redisHandler) func(*sim.World) {
 	return func(w *sim.World) {
 		s := services.Redis(w, "redis", services.AppendOnly("always"))
 		w.Node("api", func(context.Context, *sim.Node) error {
+			process := smallLetters()
 			go func() {
 				for range time.Tick(30 * time.Second) {
-					once(s, "hset shop:alive:workers api %d", time.Now().Unix())
+					once(s, "hset shop:alive:%s:beat api %d", process, time.Now().Unix())
 				}
 			}()
 			mux := http.NewServeMux()
 			mux.HandleFunc("GET /offers", func(out http.ResponseWriter, _ *http.Request) {
-				once(s, "set shop:cache:offers mugs nx")
+				once(s, "set shop:cache:%s:offers mugs nx", process)
 				fmt.Fprint(out, "mugs")
 			})
 			mux.HandleFunc("POST /{value}", func(out http.ResponseWriter, r *http.Request) {
@@ -202,6 +213,17 @@ func TestSerialJudgesRedis(t *testing.T) {
 			const script = `redis.call('hset', 'shop:order:' .. ARGV[1], 'name', ARGV[2], 'at', ARGV[3]) ` +
 				`return redis.call('rpush', 'shop:orders:ann', ARGV[1])`
 			do(`eval "%s" 0 %s %s %d`, script, rand.Text(), value, time.Now().Unix())
+		},
+	}, {
+		name: "link without its owner", want: `^partial effect.*url:\*:`,
+		flawed: func(do do, value string) {
+			id := smallLetters()
+			do("set url:%s:target %s", id, value)
+			do("set url:%s:owner ann", id)
+		},
+		correct: func(do do, value string) {
+			id := smallLetters()
+			do("mset url:%s:target %s url:%s:owner ann", id, value, id)
 		},
 	}, {
 		name: "limit that loses its expiry", want: `^(partial effect|no serial order).*shop:tries:\*`,
