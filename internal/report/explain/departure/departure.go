@@ -78,7 +78,7 @@ func during(steps []*Step, times *trace.Scenario, withFinal bool) []*Step {
 
 // routine returns a function that recognises the steps of pollers and heartbeats. Such steps recur in either run,
 // spread over time and with the same kind of response.
-func routine(runs ...[]*Step) func(*Step) bool {
+func routine(own, theirs []*Step) func(*Step) bool {
 	const minTimes = 4
 	type shape struct {
 		kind
@@ -90,8 +90,8 @@ func routine(runs ...[]*Step) func(*Step) bool {
 		}
 		return shape{s.kind(), s.Response.Text}
 	}
-	recurs := make(map[shape]bool)
-	for _, steps := range runs {
+	recurringIn := func(steps []*Step) map[shape]bool {
+		recurs := make(map[shape]bool)
 		times := make(map[shape][]time.Duration)
 		for _, s := range steps {
 			at := times[shapeOf(s)]
@@ -100,10 +100,22 @@ func routine(runs ...[]*Step) func(*Step) bool {
 				recurs[shapeOf(s)] = recurs[shapeOf(s)] || len(at)+1 >= minTimes
 			}
 		}
+		return recurs
 	}
-	isFrequent := func(s *Step) bool { return recurs[shapeOf(s)] && !(s.differs && s.Applied) }
+	inOwn, inTheirs := recurringIn(own), recurringIn(theirs)
+	isFrequent := func(s *Step) bool {
+		switch {
+		case !s.differs, !s.Applied:
+			return inOwn[shapeOf(s)] || inTheirs[shapeOf(s)]
+		case s.IsSQL(): // it is known to have changed a table that differs
+			return false
+		}
+		// Of any other write, only the server is known, and a script of Redis may change nothing at all. If it recurs
+		// in both runs, their numbers of such steps show only how long each has lasted.
+		return inOwn[shapeOf(s)] && inTheirs[shapeOf(s)]
+	}
 	needed := make(map[*flow.Transaction]bool)
-	for _, s := range slices.Concat(runs...) {
+	for _, s := range slices.Concat(own, theirs) {
 		needed[s.Transaction] = needed[s.Transaction] || !s.EndsTransaction() && !isFrequent(s)
 	}
 	return func(s *Step) bool {

@@ -128,3 +128,51 @@ func TestRepeatedWrite(t *testing.T) {
 		t.Errorf("a write that has failed counts: %+v", d)
 	}
 }
+
+// polling returns a run that pushes a job some times, and then polls Redis by a script once a second.
+func polling(pushes, polls int) *action.History {
+	s := scripted.New("api", "redis")
+	send := func(line, reply string, words ...string) {
+		s.Now += time.Second
+		path := trace.Attachment{Event: uint64(len(s.Events)), Key: trace.AttachedPath, Data: []byte(line)}
+		s.Attachments = append(s.Attachments, path)
+		s.Redis("api", reply, words...)
+	}
+	for range pushes {
+		send("queue.go:1", "1", "LPUSH", "jobs", "mail")
+	}
+	for range polls {
+		send("timer.go:1", "0", "EVALSHA", "faec", "1", "timers")
+	}
+	s.Scenario = new(trace.Scenario)
+	s.Problem.Rows = []trace.RowDifference{{Server: "redis", Table: "jobs"}}
+	return action.Of(s.Done())
+}
+
+func TestIdlePollIsNoWrite(t *testing.T) {
+	for _, c := range []struct {
+		name           string
+		pushes, polls  int
+		extra, missing string
+	}{
+		{name: "the run lasts longer", pushes: 1, polls: 9},
+		{name: "the run ends sooner", pushes: 1, polls: 5},
+		{name: "a push is lost", pushes: 0, polls: 9, missing: "queue.go:1"},
+		{name: "a push is repeated", pushes: 2, polls: 9, extra: "queue.go:1"},
+		{name: "a push is repeated for good", pushes: 8, polls: 9, extra: "queue.go:1"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			d := Of(polling(c.pushes, c.polls), polling(1, 7), true)
+			var extra, missing string
+			if d.Extra != nil {
+				extra = d.Extra.Line
+			}
+			if d.Missing != nil {
+				missing = d.Missing[0].Line
+			}
+			if extra != c.extra || missing != c.missing {
+				t.Errorf("%q is extra, and %q is missing; want %q and %q", extra, missing, c.extra, c.missing)
+			}
+		})
+	}
+}
