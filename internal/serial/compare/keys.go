@@ -48,6 +48,7 @@ func (m *Model) learnKeys(groups []Group) []Group {
 		}
 		m.keys = found
 	}
+	m.learnHeaders(groups)
 	groups = slices.Clone(groups)
 	for i, g := range groups {
 		groups[i].Runs, groups[i].Twins = m.allWithKeys(g.Runs), m.allWithKeys(g.Twins)
@@ -137,8 +138,9 @@ func (m *Model) partsOf(run state.Changes) keyedNames {
 	return parts
 }
 
-// WithKeys returns some changes with the names that are data as values.
+// WithKeys returns some changes with the names that are data as values, and with the headers that differ.
 func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
+	run = m.withHeaders(run)
 	if len(m.keys) == 0 {
 		return run
 	}

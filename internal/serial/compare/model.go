@@ -24,6 +24,8 @@ type Model struct {
 	cells  map[cell]*rule   // refine the rules of nondeterministic columns
 	keys   keyedNames
 	copied map[route]bool // where each run has copied a code
+	// headers has what all requests to an outside route have in common, by the name of its table.
+	headers map[string]state.Headers
 
 	// These go by [state.Table.ListID], so a list counts as a table.
 	tables     map[string]state.Table // without rows

@@ -27,6 +27,8 @@ type Table struct {
 	List string `json:"-"`
 	// Sent says that its rows are what the program has sent to somebody else, such as mails.
 	Sent bool `json:",omitempty"`
+	// Headers has the headers of such rows, by [Row.Digest]. They are no cells, since most of them may vary.
+	Headers map[string]Headers `json:",omitempty"`
 	// MayBeCache says that programs also keep caches in such a store. The table is one if a GET request writes it.
 	MayBeCache bool `json:",omitempty"`
 	// Key has the columns that identify a row, if any are known.

@@ -2,7 +2,10 @@ package effects
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/sha256"
 	"fmt"
+	"io"
 	"net/http"
 	"net/smtp"
 	"os"
@@ -47,9 +50,14 @@ func (r relay) test(t *testing.T, expect string) {
 // postToAPI returns the status of a request to the API, or 0.
 func postToAPI(url, key, body string) int { return sendToAPI(http.MethodPost, url, key, body) }
 
-func sendToAPI(method, url, key, body string) int {
+// sendToAPI also sends some headers, each of which is written as "name: value".
+func sendToAPI(method, url, key, body string, headers ...string) int {
 	request, _ := http.NewRequest(method, url, strings.NewReader(body))
 	request.Header.Set("Idempotency-Key", key)
+	for _, header := range headers {
+		name, value, _ := strings.Cut(header, ": ")
+		request.Header.Set(name, value)
+	}
 	request.Close = true
 	response, err := (&http.Client{Timeout: 2 * time.Second}).Do(request)
 	if err != nil {
@@ -113,6 +121,50 @@ func TestKeyReturnsWithAnotherBody(t *testing.T) {
 		return chargeWithKey(value, fmt.Sprintf(`{"order": %q, "attempt": %d}`, value, number))
 	})}.test(t, "pay.example/charges")
 }
+
+// chargeForSeller looks up a seller's account, and charges it with the headers that SDKs add. If the lookup fails, it
+// charges the fallback, or else tries again.
+func chargeForSeller(fallback string) relay {
+	login := services.Response("GET /login", http.StatusOK, "session_$number")
+	return relay{options: []services.Option{login}, handle: retrying(func(value string, number, _ int) int {
+		response, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://pay.example/login")
+		if err != nil {
+			return 0
+		}
+		defer response.Body.Close()
+		session, err := io.ReadAll(response.Body)
+		if err != nil || response.StatusCode != http.StatusOK {
+			return 0
+		}
+		account := "acct_seller"
+		if sendToAPI(http.MethodGet, "http://pay.example/sellers/ann", "", "") != http.StatusOK {
+			if fallback == "" {
+				return 0
+			}
+			account = fallback
+		}
+		headers := []string{
+			"Stripe-Account: " + account,
+			"X-Api-Key: sk_test_secret",
+			"X-Session: " + string(session),
+			"X-Trace: " + rand.Text(),
+			"X-Amz-Date: " + time.Now().UTC().Format("20060102T150405Z"),
+			"X-Signature: " + fmt.Sprintf("%x", sha256.Sum256([]byte(value))),
+			fmt.Sprint("X-Stainless-Retry-Count: ", number),
+			fmt.Sprintf("Amz-Sdk-Request: attempt=%d; max=3", number+1),
+		}
+		if number > 0 {
+			headers = append(headers, `X-Stripe-Client-Telemetry: {"last_request_metrics":{"request_duration_ms":3}}`)
+		}
+		return sendToAPI(http.MethodPost, "http://pay.example/charges", value, value, headers...)
+	})}
+}
+
+func TestChargeForAnotherAccount(t *testing.T) {
+	chargeForSeller("acct_platform").test(t, `^no serial order: .*Stripe-Account.* POST pay.example/charges`)
+}
+
+func TestHeadersThatSDKsVary(t *testing.T) { chargeForSeller("").test(t, "") }
 
 func TestWriteThatLooksLikeARead(t *testing.T) {
 	relay{options: []services.Option{services.Writes("GetTicket")}, handle: retrying(func(value string, _, _ int) int {

@@ -63,6 +63,7 @@ func (a *API) Read() (s state.State, _ error) {
 	calls := a.effects()
 	fates := fatesOf(calls)
 	overwritten := overwrittenAmong(calls)
+	repeats := a.repeats()
 	for _, c := range calls {
 		if !fates[c].isCompared() {
 			continue
@@ -73,6 +74,9 @@ func (a *API) Read() (s state.State, _ error) {
 		}
 		t := s.Table(state.Table{Name: c.table, Sent: true})
 		t.Rows = append(t.Rows, row)
+		for _, sent := range append(repeats[c], c) {
+			noteHeaders(t, row, sent)
+		}
 	}
 	return s, nil
 }

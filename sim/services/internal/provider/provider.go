@@ -2,8 +2,8 @@
 //
 // Each request takes the same way. It is read as a call (call.go), whose rules say whether it has an effect and what
 // its idempotency key is (effects.go, keys.go). A fault may refuse it (faults.go). Otherwise the journal notes it, so
-// that workload.Serial can compare it like stored data (journal.go). Then a sample or the team's own handler responds
-// (samples.go).
+// that workload.Serial can compare it like stored data (journal.go, headers.go). Then a sample or the team's own
+// handler responds (samples.go).
 //
 // A sweep can't see into TLS, so the handler tells the injector which call has delivered a request, and whether that
 // only reads. A login provider is such a service, which passes its protocol on to a linked program.
