@@ -187,6 +187,10 @@ func describe(d compare.Difference, reference string) string {
 	if row != "" {
 		row = inRow + row
 	}
+	if header, ok := compare.HeaderIn(column); ok {
+		return fmt.Sprintf("the header %s of %s%s is missing, or has another value than in %s",
+			header, table, row, reference)
+	}
 	cell := nameIn(table, column)
 	switch l := d.Link; {
 	case column == outcomeColumn:

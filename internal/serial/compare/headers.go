@@ -14,6 +14,9 @@ import (
 // headerColumn begins the column of a header that does not agree, as in "(header).Stripe-Account".
 const headerColumn = "(header)."
 
+// HeaderIn returns the name of the header for which a column stands, if it stands for one.
+func HeaderIn(column string) (name string, ok bool) { return strings.CutPrefix(column, headerColumn) }
+
 // learnHeaders notes the headers that each route always gets.
 func (m *Model) learnHeaders(groups []Group) {
 	m.headers = make(map[string]state.Headers)

@@ -161,7 +161,7 @@ func chargeForSeller(fallback string) relay {
 }
 
 func TestChargeForAnotherAccount(t *testing.T) {
-	chargeForSeller("acct_platform").test(t, `^no serial order: .*Stripe-Account.* POST pay.example/charges`)
+	chargeForSeller("acct_platform").test(t, `^no serial order: the header Stripe-Account of POST pay.example/charges`)
 }
 
 func TestHeadersThatSDKsVary(t *testing.T) { chargeForSeller("").test(t, "") }
