@@ -86,6 +86,9 @@ func byFamily(d *state.Delta, isKey func(stem, string) bool) (all []*state.Delta
 func (all Ignore) declaredKeys() (starred []stem, spelled keyedNames) {
 	spelled = make(keyedNames)
 	for _, entry := range all {
+		if strings.HasPrefix(entry, "*.") { // it names a column of all tables
+			continue
+		}
 		entry = strings.TrimPrefix(entry, RepeatsOf(""))
 		if end := strings.Index(entry, "*."); end >= 0 { // a column follows
 			entry = entry[:end+1]

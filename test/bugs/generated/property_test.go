@@ -29,6 +29,9 @@ var sample = []uint64{
 	50115, // a job on the clock, which does the work of the setup before the start in only some references
 	50422, // the same with two rows of the setup
 	50294, // the final request's row becomes due days later
+
+	400042, // a date that is extended twice, in an object whose names are ids, beside random samples
+	400102, // short ids as names, of which only some have digits alone
 }
 
 const shortSampleLen = 2
