@@ -26,3 +26,16 @@ func TestLostElementIsADifferenceInItsColumns(t *testing.T) {
 		t.Errorf("a baseline gets %v; want %v", stored, columns)
 	}
 }
+
+func TestRowThatIsAheadDoesNotProlongOneThatLags(t *testing.T) {
+	status := func(got, want string) []Finding {
+		return []Finding{{marks: []mark{{spot{table: "orders", column: "status"}, got, want}}}}
+	}
+	lags := status("open", "paid")
+	if stillThere(lags, status("paid", "open")) != nil {
+		t.Error("the difference lasts, although its opposite has taken its place")
+	}
+	if stillThere(lags, status("stale", "paid")) == nil {
+		t.Error("the difference is gone, although the value is still wrong")
+	}
+}

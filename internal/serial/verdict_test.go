@@ -80,7 +80,7 @@ func (row verdictRow) judge(t *testing.T) Verdict {
 	return complete(s.Judge(h))
 }
 
-var verdictRows = slices.Concat(kindRows, raceRows, responseRows, harmlessRows, lateRows, blindRows)
+var verdictRows = slices.Concat(kindRows, raceRows, responseRows, harmlessRows, lateRows, blindRows, elementRows)
 
 func TestJudge(t *testing.T) {
 	for _, row := range verdictRows {

@@ -1,0 +1,75 @@
+package serial
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+)
+
+const cartPrefix = "carts: id=ann items="
+
+// cart returns the row of a cart, which has a line for each of some items.
+func cart(items ...string) string { return cartPrefix + listWith(items...) }
+
+func listWith(items ...string) string {
+	var lines []string
+	for _, item := range items {
+		lines = append(lines, `{"item":"`+item+`"}`)
+	}
+	return "[" + strings.Join(lines, ",") + "]"
+}
+
+// pick adds a line to the cart.
+var pick = post("pick", func(s *shop, value string) Response {
+	row := s.data[s.find(cartPrefix)]
+	s.replace(cartPrefix, strings.TrimSuffix(row, "]")+","+listWith(value)[1:])
+	return success200
+})
+
+func withCart(r route) program {
+	return program{routes: []route{r}, boot: func(s *shop) { s.add(cart("bag")) }}
+}
+
+// showingCart is pick with the lines as its response.
+var showingCart = pick.responding(func(s *shop) Response {
+	return successWith(strings.TrimPrefix(s.data[s.find(cartPrefix)], cartPrefix))
+})
+
+func cartResponse(items ...string) Response { return successWith(listWith(items...)) }
+
+var twoPicks = []plan.Step{{Request: "pick"}, {Request: "pick", Start: plan.Overtaking, OtherValue: true}}
+
+var elementRows = []verdictRow{{
+	name:    "an element that is added twice is a duplicate",
+	program: withCart(pick), steps: alone("pick"), responses: got(success200),
+	end:  data{stock(10), cart("bag", "value-1", "value-1")},
+	want: []found{{results.DuplicatedEffect, plan.SawAccepted, "carts.items.item"}},
+}, {
+	name:    "an idempotent request must not add its element again, even without faults",
+	program: withCart(pick.idempotent()), steps: two("pick", plan.Retry, "pick"), responses: got(error500, success200),
+	end:  data{stock(10), cart("bag", "value-1", "value-1")},
+	want: []found{{results.DuplicatedEffect, plan.SawError, "carts.items.item"}},
+}, {
+	name:    "an element that a race has overwritten is lost",
+	program: withCart(pick), steps: twoPicks, responses: got(success200, success200),
+	end:  data{stock(10), cart("bag", "value-1")},
+	want: []found{{results.LostEffect, plan.SawAccepted, "carts.items.item"}},
+}, {
+	name:    "a race that loses an earlier element has no serial order",
+	program: withCart(pick), steps: twoPicks, responses: got(success200, success200),
+	end:  data{stock(10), cart("value-1", "value-2")},
+	want: []found{{results.NoSerialOrder, plan.SawAccepted, "carts.items.item"}},
+}, {
+	name:    "a job may keep a list of its errors",
+	program: programOf(buyWithQueue), steps: alone("buy"), responses: got(success200),
+	end:   data{stock(10), paidOrder, receipt, `jobs: id=value-1 state=done attempts=2 errors=[{"text":"timeout"}]`},
+	warns: "jobs.errors.text",
+}, {
+	name:    "a response may have the element of a concurrent request",
+	program: withCart(showingCart), steps: twoPicks,
+	responses: slices.Repeat(got(cartResponse("bag", "value-1", "value-2")), 2),
+	end:       data{stock(10), cart("bag", "value-1", "value-2")},
+	want:      []found{{results.OverlappingResponses, plan.SawAccepted, "response to pick.item"}},
+}}
