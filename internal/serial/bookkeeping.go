@@ -56,7 +56,7 @@ func (j *judge) recordsAttempts(d compare.Difference) bool {
 	case d.Later > 0: // the pause before an attempt grows with the time that has passed
 		return d.Later <= 2*j.elapsed()
 	case d.IsOfElement(): // as in a list of errors
-		return d.Want == nil
+		return d.Want == nil && !d.Repeats
 	case d.Columns == nil, !onlyAdds(d):
 		return false
 	}

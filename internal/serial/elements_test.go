@@ -3,6 +3,7 @@ package serial
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -66,6 +67,25 @@ var elementRows = []verdictRow{{
 	program: programOf(buyWithQueue), steps: alone("buy"), responses: got(success200),
 	end:   data{stock(10), paidOrder, receipt, `jobs: id=value-1 state=done attempts=2 errors=[{"text":"timeout"}]`},
 	warns: "jobs.errors.text",
+}, {
+	name: "a job may not repeat an element along with its attempt",
+	program: programOf(buyWithQueue.also(func(s *shop, value string) {
+		s.after(time.Second, func() { s.replace("jobs: id="+value, "jobs: id="+value+" state=done attempts=1 paid=[49]") })
+	})),
+	steps: alone("buy"), responses: got(success200),
+	end:  data{stock(10), paidOrder, receipt, "jobs: id=value-1 state=done attempts=2 paid=[49,49]"},
+	want: []found{{results.DuplicatedEffect, plan.SawAccepted, "jobs.attempts jobs.paid"}},
+}, {
+	name: "a fault-free world can damage an object whose names are dates",
+	program: program{
+		routes: []route{post("book", func(s *shop, value string) Response {
+			s.replace("rooms: ", `rooms: id=hall days={"2031-05-01":["`+value+`"]}`)
+			return success200
+		})},
+		boot: func(s *shop) { s.add("rooms: id=hall days={}") },
+	},
+	steps: alone("book"), responses: got(success200), more: withoutFaults,
+	end: data{stock(10), `rooms: id=hall days={"2031-05-01":["value-1"]}`},
 }, {
 	name:    "a response may have the element of a concurrent request",
 	program: withCart(showingCart), steps: twoPicks,

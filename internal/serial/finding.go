@@ -168,12 +168,13 @@ func (f *Finding) FocusOn(anomalies []plan.Anomaly) {
 // that the words don't depend on which process has run that.
 func describe(d compare.Difference, reference string) string {
 	table := d.Table().Name
-	list, aRow, inRow := table, "a row", " in the row"
+	list, aRow, inRow, inOwner := table, "a row", " in the row", ""
 	if d.Table().List != "" {
-		list, aRow = nameIn(table, d.Table().ListName()), "an element"
-	}
-	if d.Table().List != "" && !d.Reordered {
-		inRow = " in the element"
+		owner := cmp.Or(d.Got, d.Want).Owner()
+		if text := label(owner, owner.Masked, nil); text != "" {
+			inOwner = " in the row" + text
+		}
+		list, aRow, inRow = nameIn(table, d.Table().ListName())+inOwner, "an element", " in the element"
 	}
 	switch {
 	case d.Got == nil:
@@ -187,6 +188,7 @@ func describe(d compare.Difference, reference string) string {
 	if row != "" {
 		row = inRow + row
 	}
+	row += inOwner
 	if header, ok := compare.HeaderIn(column); ok {
 		return fmt.Sprintf("the header %s of %s%s is missing, or has another value than in %s",
 			header, table, row, reference)
@@ -198,10 +200,10 @@ func describe(d compare.Difference, reference string) string {
 	case d.Unchanged:
 		return fmt.Sprintf("%s%s has kept its old value, but gets a new one in %s", cell, row, reference)
 	case d.Reordered:
-		return fmt.Sprintf("%s%s has its elements in another order than in %s", list, row, reference)
+		return fmt.Sprintf("%s has its elements in another order than in %s", list, reference)
 	case d.Moved:
-		return fmt.Sprintf("the element%s of %s is in another row than in %s",
-			label(d.Got, d.Got.Masked, nil), list, reference)
+		return fmt.Sprintf("%s has a change of %s%s that belongs to another row in %s",
+			list, aRow, label(d.Got, d.Got.Masked, nil), reference)
 	case d.Later != 0:
 		direction := "later"
 		if d.Later < 0 {

@@ -15,7 +15,8 @@ func TestLostElementIsADifferenceInItsColumns(t *testing.T) {
 	}
 	got, want := team(`[{"name": "ann", "age": 7}]`), team(`[{"name": "ann", "age": 7}, {"name": "bob", "age": 7}]`)
 	all := compare.Learn(compare.Options{}, nil).Diff(got, want)
-	const headline = "teams.members lacks an element with name=bob, age=7 that it has in any serial order"
+	const headline = "teams.members in the row with name=red lacks an element with name=bob, age=7 " +
+		"that it has in any serial order"
 	if text := describe(all[0], "any serial order"); text != headline {
 		t.Errorf("the headline is %q; want %q", text, headline)
 	}

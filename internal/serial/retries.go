@@ -55,6 +55,9 @@ func (s *Spec) Blocked(h History) (*Call, []Script) {
 		}
 		last := h.Readings[len(h.Readings)-1]
 		j := s.newJudge(h, last.Stage, quick)
+		if j.model.Ignore.Abandoned(j.model.WithKeys(last.Changes)) > 0 { // such a row may rightly keep its key
+			return nil
+		}
 		hasEffect := func(o order) bool { return o.inputs() != nil && j.diff(last.Changes, o) == nil }
 		without := j.explaining(last.Changes, j.diff)
 		if without == nil || slices.ContainsFunc(j.allowed, hasEffect) {

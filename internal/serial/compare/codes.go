@@ -46,7 +46,10 @@ func (v view) codes() map[string][]mention {
 			if byCode[form] == nil {
 				byCode[form] = slices.Clone(byWord[form])
 			}
-			byCode[form] = append(byCode[form], byWord[word]...)
+			for _, m := range byWord[word] {
+				m.isForm = !strings.EqualFold(form, word)
+				byCode[form] = append(byCode[form], m)
+			}
 		}
 	}
 	return byCode
@@ -56,13 +59,16 @@ func (v view) codes() map[string][]mention {
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
 	for code, mentions := range v.codes() {
-		mentions = slices.Compact(mentions) // a text may have its code twice
-		columns := make(map[column]bool)
+		var firsts []mention // a text may have its code twice, or in two forms
+		rows, isShared := make(map[column]*Row), false
 		for _, m := range mentions {
-			columns[m.column] = true
+			if rows[m.column] == nil {
+				rows[m.column], firsts = m.row, append(firsts, m)
+			}
+			isShared = isShared || rows[m.column] != m.row
 		}
-		if len(columns) == len(mentions) {
-			byCode[code] = referencesAmong(mentions)
+		if !isShared {
+			byCode[code] = referencesAmong(firsts)
 		}
 	}
 	return byCode

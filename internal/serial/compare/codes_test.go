@@ -184,3 +184,20 @@ func FuzzForms(f *testing.F) {
 		}
 	})
 }
+
+func TestExactCopyStaysExact(t *testing.T) {
+	run := func(mailed, stored string) state.Changes {
+		link := base64.RawURLEncoding.EncodeToString([]byte("ann@example.com:" + mailed))
+		const form = `{"mail": [{"text": "Enter %s or open /verify?t=%s"}], "users": [{"code": %q}]}`
+		return inRun(0, fmt.Sprintf(form, mailed, link, stored))
+	}
+	wanted := run("4821", "4821")
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{wanted}, Twins: []state.Changes{run("7395", "7395"), run("1604", "1604")},
+	}})
+	for stored, isRight := range map[string]bool{"5517": true, "9082": false, "551": false} {
+		if got := summary(m.Diff(run("5517", stored), wanted)); (got == "") != isRight {
+			t.Errorf("the stored code %s has the difference %q", stored, got)
+		}
+	}
+}

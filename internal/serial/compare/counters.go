@@ -15,7 +15,7 @@ func (l *learner) findCounters() map[string]bool {
 	values, isCounter := make(map[column][]string), make(map[column]bool)
 	lengths := make(map[column][]int) // of lists, whose numbers may well be constants, such as the codes of two products
 	for _, p := range l.parts {
-		if strings.HasSuffix(p.table, ownerRows) { // it has only some of the rows
+		if strings.HasSuffix(p.table, treeRows) { // they repeat the cells of rows
 			continue
 		}
 		for _, rows := range p.runs {

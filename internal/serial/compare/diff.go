@@ -23,7 +23,7 @@ type Difference struct {
 	// Later is by how much a time is later than wanted, if delays don't explain that. It may be negative.
 	Later time.Duration
 	// Reordered says that a list has the wanted elements in other places. Both rows are then its owner.
-	// Moved says that an element has another owner than it should.
+	// Moved says that the run has written the wanted cells, but to other rows or elements.
 	Reordered, Moved bool
 	// Elements are missing or extra together with their rows. The first such row of a table stands for all.
 	Elements []*Row
@@ -59,7 +59,7 @@ func (d *Difference) Fields() []string {
 
 // Replaced returns the wanted row, or else the owner of an element that a run has added to an earlier row. It may be nil.
 func (d *Difference) Replaced() *Row {
-	if owner := d.row().owner; d.Want == nil && owner != nil && owner.of.IsEarlier && len(owner.Masked) > 0 {
+	if owner := d.row().owner; d.Want == nil && owner != nil && owner.tree.IsEarlier && len(owner.Masked) > 0 {
 		return owner
 	}
 	return d.Want
@@ -88,8 +88,10 @@ func (m *Model) DiffRows(got, want state.Changes) []Difference {
 
 func diffRows(got, want view) (all []Difference) {
 	for _, id := range tablesOf(got, want) {
-		own, wanted := got[id].now(want[id]), want[id].now(got[id])
-		all = append(all, pair(without(own, wanted, textOf), without(wanted, own, textOf), wanted)...)
+		own, wanted := got[id].now(want[id], textOf), want[id].now(got[id], textOf)
+		// Of elements that are alike, those of the same owners cancel out first.
+		extra, missing := state.Subtract(own, wanted, fullTextOf), state.Subtract(wanted, own, fullTextOf)
+		all = append(all, pair(without(extra, missing, textOf), without(missing, extra, textOf), wanted)...)
 	}
 	return withElements(all)
 }

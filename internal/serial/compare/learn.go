@@ -70,7 +70,7 @@ func (s sample) hasEmptyValue() bool {
 }
 
 // A part has corresponding rows of one table, for each run of a group: the written rows, the replaced rows, the
-// earlier rows or the owners.
+// earlier rows or the trees.
 type part struct {
 	table string // its ID, as the rules have it
 	list  string // see [state.Table.List]
@@ -164,7 +164,7 @@ func (l *learner) addTable(g Group, table state.Table, deltas []*state.Delta) {
 		}
 		l.parts = append(l.parts, p)
 	}
-	add(ownerRows, func(r rows) []*Row { return r.owners }) // first, since the kinds of elements depend on theirs
+	add(treeRows, func(r rows) []*Row { return r.trees }) // first, since the kinds of elements depend on theirs
 	add("", func(r rows) []*Row { return r.written })
 	add("", func(r rows) []*Row { return r.replaced })
 	add(earlierRows, func(r rows) []*Row { return r.earlier })
@@ -191,7 +191,7 @@ func (l *learner) findBackground() {
 
 func (l *learner) addKeys(d *state.Delta, rows []*Row) {
 	for _, name := range d.Generated {
-		for _, suffix := range []string{"", earlierRows, ownerRows} {
+		for _, suffix := range []string{"", earlierRows, treeRows} {
 			l.generated[column{d.ID() + suffix, name}] = true
 		}
 	}

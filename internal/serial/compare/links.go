@@ -24,6 +24,7 @@ type Link struct {
 type mention struct {
 	row     *Row
 	column  column
+	isForm  bool // the cell has the id in another form
 	earlier bool // the row had the id before the scenario began
 }
 
@@ -43,9 +44,9 @@ func (m mention) rank() int {
 }
 
 func (m mention) text() string {
-	text := m.column.table + "\xff" + m.column.name + "\xff" + m.row.text
-	if m.row.owner != nil {
-		text += "\xff" + m.row.owner.text
+	text := m.column.table + "\xff" + m.column.name + "\xff" + fullTextOf(m.row)
+	if m.isForm {
+		text += "\xffform"
 	}
 	return text
 }
@@ -141,7 +142,7 @@ func diffLinks(got, want view) (all []Difference) {
 func missingLinks(missing []reference, got, want view) (all []Difference) {
 	for _, r := range missing[:min(len(missing), maxPaired)] {
 		id := r.from.row.Table.ListID()
-		rows := got[id].now(want[id])
+		rows := got[id].now(want[id], textOf)
 		if i := slices.IndexFunc(rows, r.from.row.Same); i >= 0 {
 			link := &Link{Want: r.to.row}
 			all = append(all, Difference{Got: rows[i], Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})

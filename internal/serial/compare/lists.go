@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 // read in the same way.
 func (m *Model) split(run state.Changes) (all state.Changes) {
 	for _, origin := range []state.Origin{state.Stored, state.Read, state.Response} {
-		all = append(all, m.memo.splitOf(run.Only(origin), m.Ignore.Repeats)...)
+		all = append(all, m.memo.splitOf(run.Only(origin))...)
 	}
 	return all
 }
@@ -41,7 +42,7 @@ func withElements(differences []Difference) (all []Difference) {
 			outer := all[i].Table().List
 			return (all[i].Got == nil) == (d.Got == nil) && outer != row.Table.List && strings.HasPrefix(row.Table.List, outer)
 		}
-		if i := slices.IndexFunc(holders[id], holds); i >= 0 && !row.owner.of.IsLasting {
+		if i := slices.IndexFunc(holders[id], holds); i >= 0 && !row.owner.tree.IsLasting {
 			all[holders[id][i]].Elements = append(all[holders[id][i]].Elements, row)
 			continue
 		}
@@ -53,34 +54,54 @@ func withElements(differences []Difference) (all []Difference) {
 	return all
 }
 
-// A family has the elements that a run has changed in one list.
-type family struct {
+// diffLists compares which rows have which elements, and in which order. It leaves out the tables with other differences.
+func (m *Model) diffLists(got, want view, found []Difference) (all []Difference) {
+	differs := make(map[string]bool)
+	for _, d := range found {
+		differs[d.Table().ID()] = true
+	}
+	for _, id := range slices.Backward(tablesOf(got, want)) { // an element says more than the row that holds it
+		table := cmp.Or(got[id].table, want[id].table)
+		if got[id].trees == nil && want[id].trees == nil || differs[table.ID()] {
+			continue
+		}
+		if d, ok := moved(siblingsIn(got[id]), siblingsIn(want[id])); ok {
+			all, differs[table.ID()] = append(all, d), true
+		} else if d, ok := m.reordered(got[id].orders, want[id].orders); ok && !m.anyOrder[id] {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// siblings are the elements that a run has changed in one list, or a row that it has changed.
+type siblings struct {
 	text string
 	rows []*Row
 }
 
-// familiesOf returns nothing unless the rows are elements.
-func familiesOf(r rows) (all []family) {
+func siblingsIn(r rows) (all []siblings) {
 	var owners []*Row
 	members := make(map[*Row]*rows)
 	of := func(row *Row) *rows {
-		if members[row.owner] == nil {
-			members[row.owner], owners = new(rows), append(owners, row.owner)
+		owner := cmp.Or(row.owner, row.self)
+		if members[owner] == nil {
+			members[owner], owners = new(rows), append(owners, owner)
 		}
-		return members[row.owner]
+		return members[owner]
 	}
-	for _, row := range r.written {
+	isFlat := func(row *Row) bool { return row.owner == nil && !row.hasElements() }
+	for _, row := range slices.DeleteFunc(slices.Clone(r.written), isFlat) {
 		of(row).written = append(of(row).written, row)
 	}
-	for _, row := range r.replaced {
+	for _, row := range slices.DeleteFunc(slices.Clone(r.replaced), isFlat) {
 		of(row).replaced = append(of(row).replaced, row)
 	}
 	for _, owner := range owners {
 		own := members[owner]
-		added, removed := without(own.written, own.replaced, textOf), without(own.replaced, own.written, textOf)
+		added, removed := without(own.written, own.replaced, fullTextOf), without(own.replaced, own.written, fullTextOf)
 		if len(added)+len(removed) > 0 {
-			text := owner.text + "\xfd" + joinTexts(added) + "\xfc" + joinTexts(removed) // no cell has these bytes
-			all = append(all, family{text, slices.Concat(added, removed)})
+			all = append(all, siblings{joinTexts(added) + "\xfa" + joinTexts(removed), slices.Concat(added, removed)})
 		}
 	}
 	return all
@@ -89,58 +110,37 @@ func familiesOf(r rows) (all []family) {
 func joinTexts(rows []*Row) string {
 	var b strings.Builder
 	for _, row := range rows {
-		b.WriteString(row.text + "\xfb")
+		b.WriteString(fullTextOf(row) + "\xfb") // no cell has this byte, or the one before it
 	}
 	return b.String()
 }
 
-// diffLists compares the owners and the orders of elements, in the tables whose rows and elements agree.
-func (m *Model) diffLists(got, want view, found []Difference) (all []Difference) {
-	differs := make(map[string]bool)
-	for _, d := range found {
-		differs[d.Table().ID()] = true
-	}
-	for _, id := range tablesOf(got, want) {
-		table := got[id].table
-		if table == nil {
-			table = want[id].table
+// moved returns a difference if two runs have made the same changes, but in other rows.
+func moved(got, want []siblings) (_ Difference, ok bool) {
+	text := func(s siblings) string { return s.text }
+	rowsOf := func(own, others []siblings) (rows []*Row) {
+		for _, s := range without(own, others, text) {
+			rows = append(rows, s.rows...)
 		}
-		if table.List == "" || differs[table.ID()] {
-			continue
-		}
-		if d, ok := moved(got[id].families, want[id].families, m.Ignore.Repeats(table.Name)); ok {
-			all = append(all, d)
-		} else if d, ok := m.reordered(got[id].reordered, want[id].reordered); ok && !m.anyOrder[id] {
-			all = append(all, d)
-		}
+		return rows
 	}
-	return all
-}
-
-// moved returns a difference if some elements have other owners than they should.
-func moved(got, want []family, allowsRepeats bool) (_ Difference, ok bool) {
-	text := func(f family) string { return f.text }
-	if allowsRepeats {
-		isSame := func(a, b family) bool { return a.text == b.text }
-		got, want = slices.CompactFunc(without(got, nil, text), isSame), slices.CompactFunc(without(want, nil, text), isSame)
-	}
-	wrong := slices.Concat(without(got, want, text), without(want, got, text))
-	if len(wrong) == 0 {
+	own, wanted := rowsOf(got, want), rowsOf(want, got)
+	if own == nil && wanted == nil {
 		return Difference{}, false
 	}
-	row := wrong[0].rows[0]
-	return Difference{Got: row, Want: row, Columns: row.ownColumns(), Moved: true}, true
+	row := slices.Concat(state.Subtract(own, wanted, fullTextOf), own, wanted)[0]
+	return Difference{Got: row, Want: row, Columns: row.ownColumns(), Moved: true}, len(row.Masked) > 0
 }
 
-// reordered is given the owners whose lists have not merely grown or shrunk. A program that edits a stored list, such as
-// a playlist, decides where each element goes. So the earlier elements have to end up in the same order, and the new ones
+// reordered compares the lists that have not merely grown or shrunk. A program that edits a stored list, such as a
+// playlist, decides where each element goes. So the earlier elements have to end up in the same order, and the new ones
 // in the same places among them. The order of the new ones follows from which work has finished first.
-func (m *Model) reordered(got, want []*Row) (_ Difference, ok bool) {
-	text := func(owner *Row) string { return fmt.Sprint(owner.text, owner.of.Order) }
-	for _, owner := range slices.Concat(without(got, want, text), without(want, got, text)) {
-		isIgnored := func(name string) bool { return m.Ignore.CoversColumn(owner.Table.Name, name) }
-		if columns := slices.DeleteFunc(slices.Clone(owner.of.Columns), isIgnored); len(columns) > 0 {
-			return Difference{Got: owner, Want: owner, Columns: columns, Reordered: true}, true
+func (m *Model) reordered(got, want []order) (_ Difference, ok bool) {
+	text := func(o order) string { return fmt.Sprint(fullTextOf(o.owner), o.Places) }
+	for _, o := range slices.Concat(without(got, want, text), without(want, got, text)) {
+		isIgnored := func(name string) bool { return m.Ignore.CoversColumn(o.owner.Table.Name, name) }
+		if columns := slices.DeleteFunc(slices.Clone(o.Columns), isIgnored); len(columns) > 0 {
+			return Difference{Got: o.owner, Want: o.owner, Columns: columns, Reordered: true}, true
 		}
 	}
 	return Difference{}, false

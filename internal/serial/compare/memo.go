@@ -83,13 +83,13 @@ func (m *memo) diffOf(got, want state.Changes, diff func(got, want state.Changes
 }
 
 // splitOf is like [state.Changes.Split].
-func (m *memo) splitOf(run state.Changes, whole func(table string) bool) state.Changes {
+func (m *memo) splitOf(run state.Changes) state.Changes {
 	key, ok := m.keyOf(run)
 	if !ok {
-		return run.Split(whole)
+		return run.Split()
 	}
 	if m.splits[key] == nil {
-		m.splits[key] = run.Split(whole)
+		m.splits[key] = run.Split()
 	}
 	return m.splits[key]
 }

@@ -54,8 +54,8 @@ func (m *Model) WithIgnore(entries Ignore) *Model {
 type column struct{ table, name string }
 
 // earlierRows is added to the ID of a table for the rules of its earlier rows. They only identify the owners of ids.
-// OwnerRows is added likewise for the cells that identify the owners of its elements.
-const earlierRows, ownerRows = "\xffearlier", "\xffowners"
+// TreeRows is added likewise for the cells that identify its rows and elements that have lists.
+const earlierRows, treeRows = "\xffearlier", "\xfftrees"
 
 // A cell stands for the values of a column in the rows of one kind. Values that a run has written are apart
 // from the values that it has found.

@@ -25,9 +25,9 @@ type Row struct {
 	// replaced has, for each cell that the run has written to an earlier row, the value that it had before, or "".
 	replaced map[state.Cell]string
 
-	// owner is nil unless the row is an element. Of is nil unless the row stands for such an owner.
-	owner *Row
-	of    *state.Owner
+	// owner and self stand for the trees of its lineage. Such a row has its tree.
+	owner, self *Row
+	tree        *state.Tree
 
 	// text is the same for rows that agree.
 	text string
@@ -35,9 +35,11 @@ type Row struct {
 	ids, codes []state.Cell
 	// kind is the same for rows that differ only in their digits, and in the values of nondeterministic columns, and
 	// whose owners do too. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are of
-	// one. It is empty unless the row has such a column, or is an owner.
-	kind    string
-	unknown bool // the model has no rule for one of its cells
+	// one. It is empty unless the row has such a column, or a tree.
+	kind string
+	// hasPaths says that some of Masked are cells of elements.
+	hasPaths bool
+	unknown  bool // the model has no rule for one of its cells
 
 	// These are caches.
 	indexes map[string][]int   // of Raw, by column
@@ -127,7 +129,7 @@ func (m *Model) mask(row *Row, table string) *Row {
 		}
 	}
 	row.apply(rules, m.Start)
-	if row.of == nil && !slices.ContainsFunc(rules, (*rule).isNondeterministic) {
+	if row.tree == nil && !slices.ContainsFunc(rules, (*rule).isNondeterministic) {
 		return row
 	}
 	row.kind = "\xfd" + row.Kind() // no cell has this byte
@@ -164,13 +166,14 @@ func withoutDigits(c rune) rune {
 
 // apply masks each cell by its rule.
 func (r *Row) apply(rules []*rule, start time.Time) {
-	r.Masked, r.ids, r.codes = nil, nil, nil
+	r.Masked, r.ids, r.codes, r.hasPaths = nil, nil, nil, false
 	for i, c := range r.Raw {
 		if rules[i].level == leftOut {
 			continue
 		}
 		masked, ids := rules[i].mask(r.value(c), start)
 		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
+		r.hasPaths = r.hasPaths || c.Path != ""
 		if rules[i].unlinked || !r.isWritten(c) {
 			continue
 		}
@@ -201,8 +204,35 @@ func (r *Row) Kind() string {
 	if r == nil {
 		return ""
 	}
-	own := slices.DeleteFunc(slices.Clone(r.Masked), func(c state.Cell) bool { return c.Path != "" })
-	return shortened(strings.Map(withoutDigits, own.Text()))
+	return shortened(strings.Map(withoutDigits, ownCells(r.Masked).Text()))
+}
+
+func ownCells(row state.Row) state.Row {
+	return slices.DeleteFunc(slices.Clone(row), func(c state.Cell) bool { return c.Path != "" })
+}
+
+// Owner returns the own cells of the row or the element that holds an element. It returns nil for any other row.
+func (r *Row) Owner() *Row {
+	owner := r.owner
+	if r.tree != nil { // it stands for the order of a list
+		owner = r
+	}
+	if owner == nil {
+		return nil
+	}
+	table := &state.Delta{Table: state.Table{Name: r.Table.Name, Origin: r.Table.Origin}}
+	return &Row{Table: table, Raw: ownCells(owner.Raw), Masked: ownCells(owner.Masked)}
+}
+
+// hasElements reports whether any element of the row is compared.
+func (r *Row) hasElements() bool { return r.self != nil && r.self.hasPaths }
+
+// whole returns an inserted or deleted row together with its elements, and any other row as it is.
+func (r *Row) whole() *Row {
+	if !r.hasElements() || r.self.tree.IsLasting {
+		return r
+	}
+	return r.self
 }
 
 // ownColumns returns the compared columns of an element, without the key of a response.

@@ -22,6 +22,7 @@ func (m *Model) learnSteady(g Group) {
 			}
 			r := m.rowsOf(d)
 			for _, row := range slices.Concat(r.written, r.replaced) {
+				row = row.whole()
 				own := shape{d.ListID(), row.text}
 				if counts[own] == nil {
 					counts[own] = make([]int, len(g.all()))
@@ -43,6 +44,7 @@ func (m *Model) learnSteady(g Group) {
 // isRoutine reports whether a row of a background table may have come without any request. For example, a table
 // of jobs has one for each round of a periodic job, beside those that requests have put there.
 func (m *Model) isRoutine(row *Row) bool {
+	row = row.whole()
 	if steady, known := m.steady[shape{row.Table.ListID(), row.text}]; known {
 		return !steady
 	}
@@ -70,17 +72,52 @@ func (r *Row) resembles(other *Row) bool {
 	return balance >= 0
 }
 
-// dropRepeats leaves out the inserted rows that repeat another, in the tables with some IDs.
-//
-// An id tells two such rows apart only if another table has it, as with the webhooks of two orders. Any other
-// id may be new in each attempt.
-func (m *Model) dropRepeats(v view, tables []string) {
-	if tables == nil {
-		return
+// dropSurplus takes the routine rows and the repeats out of a view, each with its elements. It is given the IDs of the
+// view, with each table before its lists.
+func (m *Model) dropSurplus(v view, ids []string) {
+	dropped := make(map[*state.Tree]bool)
+	isInDropped := func(owner *Row) bool {
+		for ; owner != nil; owner = owner.owner {
+			if dropped[owner.tree] {
+				return true
+			}
+		}
+		return false
 	}
+	drop := func(rows []*Row, isSurplus func(*Row) bool) []*Row {
+		return slices.DeleteFunc(rows, func(row *Row) bool {
+			goes := isInDropped(row.owner) || isSurplus(row)
+			if goes && row.self != nil {
+				dropped[row.self.tree] = true
+			}
+			return goes
+		})
+	}
+	for _, id := range ids {
+		isRoutine := func(row *Row) bool {
+			isPartOfRow := row.owner != nil && !row.owner.tree.IsLasting
+			return m.background[id] && !isPartOfRow && m.isRoutine(row)
+		}
+		r := v[id]
+		r.written, r.replaced = drop(r.written, isRoutine), drop(r.replaced, isRoutine)
+		if m.Ignore.Repeats(r.table.Name) {
+			elsewhere := m.idsElsewhere(v)
+			repeats := m.repeatsIn(r, elsewhere)
+			r.written = withIDs(drop(r.written, func(row *Row) bool { return repeats[row] && row.owner == nil }), elsewhere)
+		}
+		r.orders = slices.DeleteFunc(slices.Clone(r.orders), func(o order) bool { return isInDropped(o.owner) })
+		v[id] = r
+	}
+}
+
+// idsElsewhere returns the values of the tables that may have no repeats.
+//
+// An id tells two rows that are alike apart only if such a table has it, as with the webhooks of two orders. Any other
+// id may be new in each attempt.
+func (m *Model) idsElsewhere(v view) map[string]bool {
 	elsewhere := make(map[string]bool)
-	for table, r := range v {
-		if slices.Contains(tables, table) {
+	for _, r := range v {
+		if m.Ignore.Repeats(r.table.Name) {
 			continue
 		}
 		for _, row := range r.all() {
@@ -89,41 +126,46 @@ func (m *Model) dropRepeats(v view, tables []string) {
 			}
 		}
 	}
-	for _, table := range tables {
-		r := v[table]
-		var earlier []*Row
-		for _, row := range r.earlier {
-			earlier = append(earlier, m.mask(&Row{Table: row.Table, Raw: row.Raw, owner: row.owner}, row.Table.ID()))
-		}
-		for i, shared := range r.written {
-			own := *shared
-			r.written[i] = &own
-		}
-		for _, row := range slices.Concat(earlier, r.written) {
-			row.ids = slices.DeleteFunc(slices.Clone(row.ids), func(id state.Cell) bool { return !elsewhere[id.Value] })
-		}
-		r.written = withoutRepeats(r.written, earlier)
-		v[table] = r
-	}
+	return elsewhere
 }
 
-// withoutRepeats keeps a row unless others, which may be earlier ones, agree with it and have all of its ids.
-func withoutRepeats(rows, earlier []*Row) []*Row {
-	slices.SortStableFunc(rows, func(a, b *Row) int { return len(b.ids) - len(a.ids) })
+// withIDs returns copies of some rows that have only the given ids.
+func withIDs(rows []*Row, isKept map[string]bool) (copies []*Row) {
+	for _, row := range rows {
+		own := *row
+		own.ids = slices.DeleteFunc(slices.Clone(row.ids), func(id state.Cell) bool { return !isKept[id.Value] })
+		copies = append(copies, &own)
+	}
+	return copies
+}
+
+// repeatsIn returns the inserted rows for which others, which may be earlier ones, agree with them and have all of
+// their ids that count.
+func (m *Model) repeatsIn(r rows, counts map[string]bool) map[*Row]bool {
 	seen := make(map[string]map[state.Cell]bool) // ids, by the text of their rows
+	idsOf := func(row *Row) []state.Cell { return withIDs([]*Row{row}, counts)[0].ids }
 	isRepeat := func(row *Row) bool {
 		_, repeats := seen[row.text]
 		if !repeats {
 			seen[row.text] = make(map[state.Cell]bool)
 		}
-		for _, id := range row.ids {
+		for _, id := range idsOf(row) {
 			repeats = repeats && seen[row.text][id.Bare()]
 			seen[row.text][id.Bare()] = true
 		}
-		return repeats && row.before == nil
+		return repeats
 	}
-	for _, row := range earlier {
-		isRepeat(row)
+	for _, row := range r.earlier {
+		if row.hasElements() {
+			isRepeat(row.self)
+		} else {
+			isRepeat(m.mask(&Row{Table: row.Table, Raw: row.Raw}, row.Table.ID()))
+		}
 	}
-	return slices.DeleteFunc(rows, isRepeat)
+	mostIDsFirst := func(a, b *Row) int { return len(idsOf(b.whole())) - len(idsOf(a.whole())) }
+	repeats := make(map[*Row]bool)
+	for _, row := range slices.SortedStableFunc(slices.Values(r.written), mostIDsFirst) {
+		repeats[row] = isRepeat(row.whole()) && row.before == nil
+	}
+	return repeats
 }

@@ -263,7 +263,8 @@ func (m *Model) unexplained(got, want []stamp, wantIsNew bool) time.Duration {
 // diffMasked compares the masked values of the rows that agree in two views.
 func (m *Model) diffMasked(got, want view) (all []Difference) {
 	for _, id := range tablesOf(got, want) {
-		own, wanted := groupByText(got[id].now(want[id])), groupByText(want[id].now(got[id]))
+		own := groupByText(got[id].now(want[id], fullTextOf))
+		wanted := groupByText(want[id].now(got[id], fullTextOf))
 		for _, text := range slices.Sorted(maps.Keys(own)) {
 			if len(own[text]) == len(wanted[text]) {
 				all = append(all, m.unmatched(own[text], wanted[text])...)
@@ -276,7 +277,8 @@ func (m *Model) diffMasked(got, want view) (all []Difference) {
 func groupByText(rows []*Row) map[string][]*Row {
 	groups := make(map[string][]*Row)
 	for _, row := range rows {
-		groups[row.text] = append(groups[row.text], row)
+		text := fullTextOf(row)
+		groups[text] = append(groups[text], row)
 	}
 	return groups
 }
@@ -285,16 +287,16 @@ func groupByText(rows []*Row) map[string][]*Row {
 // differences of the others. Got and want have the same length.
 func (m *Model) unmatched(got, want []*Row) (all []Difference) {
 	partners := make([]*Row, len(want))
-	var visited []bool
+	visited, search := make([]int, len(want)), 0 // the latest search that has come to each row
 	var place func(row *Row, from int) bool
 	place = func(row *Row, from int) bool { // a search for an augmenting path, which tries free rows first
 		for _, free := range []bool{true, false} {
 			for n := range want {
 				i := (from + n) % len(want)
-				if (partners[i] == nil) != free || visited[i] || m.behindMasks(row, want[i]) != nil {
+				if (partners[i] == nil) != free || visited[i] == search || m.behindMasks(row, want[i]) != nil {
 					continue
 				}
-				visited[i] = true
+				visited[i] = search
 				if free || place(partners[i], i) {
 					partners[i] = row
 					return true
@@ -305,7 +307,7 @@ func (m *Model) unmatched(got, want []*Row) (all []Difference) {
 	}
 	var left []*Row
 	for i, row := range got {
-		visited = make([]bool, len(want))
+		search++
 		if !place(row, i) {
 			left = append(left, row)
 		}
@@ -343,7 +345,7 @@ func (m *Model) learnTimes(g Group) {
 
 func (m *Model) learnHeartbeats(g Group) {
 	for _, d := range slices.Concat(m.allSplit(g.all())...).Only(state.Stored) {
-		if d.List != "" && (d.Changes != nil || d.Reordered != nil) {
+		if d.List != "" && (d.Changes != nil || d.Orders != nil) {
 			m.anyOrder[d.ListID()] = true
 		}
 		for _, row := range rawRows(d).written {

@@ -13,45 +13,52 @@ type rows struct {
 	replaced []*Row // as the run has found them
 	earlier  []*Row // that the written ones refer to
 
-	// These are for a list. Owners has a row for each owner, and reordered for those that have an order.
-	owners, reordered []*Row
-	families          []family // only in a view
+	// trees has a row for each of their lineages' trees, the outer ones first.
+	trees  []*Row
+	orders []order
 }
 
-func (r rows) all() []*Row { return slices.Concat(r.written, r.replaced, r.earlier, r.owners) }
+// An order is a [state.Order] with the row of its owner.
+type order struct {
+	state.Order
+	owner *Row
+}
 
-func isEmpty(d *state.Delta) bool { return d.Changes == nil && d.Rows == nil && d.Reordered == nil }
+func (r rows) all() []*Row { return slices.Concat(r.written, r.replaced, r.earlier, r.trees) }
+
+func isEmpty(d *state.Delta) bool { return d.Changes == nil && d.Rows == nil && d.Orders == nil }
 
 // rawRows returns the rows of a delta, which are not masked yet.
 func rawRows(d *state.Delta) rows {
-	r, owners := rows{table: d}, make(map[*state.Owner]*Row)
-	rowOf := func(owner *state.Owner) *Row {
-		if owner != nil && owners[owner] == nil {
-			owners[owner] = &Row{Table: d, Raw: owner.Cells, of: owner}
-			r.owners = append(r.owners, owners[owner])
+	r, trees := rows{table: d}, make(map[*state.Tree]*Row)
+	var rowOf func(*state.Tree) *Row
+	rowOf = func(t *state.Tree) *Row {
+		if t != nil && trees[t] == nil {
+			trees[t] = &Row{Table: d, Raw: t.Cells, tree: t, owner: rowOf(t.Outer)}
+			r.trees = append(r.trees, trees[t])
 		}
-		return owners[owner]
+		return trees[t]
 	}
 	for _, c := range d.Changes {
-		owner := rowOf(c.Owner)
+		owner, self := rowOf(c.Owner), rowOf(c.Self)
 		if c.After != nil {
 			r.written = append(r.written, &Row{
-				Table: d, Raw: c.After, owner: owner,
+				Table: d, Raw: c.After, owner: owner, self: self,
 				before: c.Before, seen: c.Seen, lastSeen: c.LastSeen(), replaced: replacedIn(c),
 			})
 		}
 		if c.Before != nil {
-			r.replaced = append(r.replaced, &Row{Table: d, Raw: c.Before, owner: owner, before: c.Before})
+			r.replaced = append(r.replaced, &Row{Table: d, Raw: c.Before, owner: owner, self: self, before: c.Before})
 		}
 	}
 	for _, raw := range d.Rows {
 		r.earlier = append(r.earlier, &Row{Table: d, Raw: raw, before: raw})
 	}
-	for i, owner := range d.RowOwners {
-		r.earlier[i].owner = rowOf(owner)
+	for i, lineage := range d.Lineages {
+		r.earlier[i].owner, r.earlier[i].self = rowOf(lineage.Owner), rowOf(lineage.Self)
 	}
-	for _, owner := range d.Reordered {
-		r.reordered = append(r.reordered, rowOf(owner))
+	for _, o := range d.Orders {
+		r.orders = append(r.orders, order{o, rowOf(o.Owner)})
 	}
 	return r
 }
@@ -94,8 +101,8 @@ func (m *Model) maskAll(d *state.Delta) rows {
 
 func (m *Model) maskRows(d *state.Delta) rows {
 	r, id := rawRows(d), d.ID()
-	for _, row := range r.owners {
-		m.mask(row, id+ownerRows)
+	for _, row := range r.trees {
+		m.mask(row, id+treeRows)
 	}
 	for _, row := range slices.Concat(r.written, r.replaced) {
 		m.mask(row, id)
@@ -125,34 +132,34 @@ type view map[string]rows
 // have its result.
 func (m *Model) view(own, other state.Changes) view {
 	v := make(view)
-	var repeating []string
+	var ids []string // with each table before its lists
 	for _, d := range m.split(m.withoutAbandoned(m.WithKeys(own))) {
-		id := d.ListID()
 		isSame := func(o *state.Delta) bool { return o.Origin == d.Origin && o.Name == d.Name }
-		if alone := d.Origin == state.Read && !slices.ContainsFunc(other, isSame); alone || isEmpty(d) || m.Ignore.Covers(d.Name) {
-			continue
+		isAlone := d.Origin == state.Read && !slices.ContainsFunc(other, isSame)
+		if !isAlone && !isEmpty(d) && !m.Ignore.Covers(d.Name) {
+			v[d.ListID()], ids = m.rowsOf(d), append(ids, d.ListID())
 		}
-		r := m.rowsOf(d)
-		if m.background[id] {
-			r.written = slices.DeleteFunc(r.written, m.isRoutine)
-			r.replaced = slices.DeleteFunc(r.replaced, m.isRoutine)
-		}
-		if d.List != "" {
-			r.families = familiesOf(r)
-		}
-		if m.Ignore.Repeats(d.Name) {
-			repeating = append(repeating, id)
-		}
-		v[id] = r
 	}
-	m.dropRepeats(v, repeating)
+	m.dropSurplus(v, ids)
 	return v
 }
 
 // now returns the rows that a run has in the end, as far as it or another run has touched them. A row that only the
-// other run has replaced is still there, and looks as it did in that run.
-func (r rows) now(other rows) []*Row {
-	return slices.Concat(r.written, without(other.replaced, r.replaced, textOf))
+// other run has replaced is still there, and looks as it did in that run. Rows with the same text count as one.
+func (r rows) now(other rows, text func(*Row) string) []*Row {
+	return slices.Concat(r.written, without(other.replaced, r.replaced, text))
 }
 
 func textOf(r *Row) string { return r.text }
+
+// fullTextOf also tells apart rows that have other elements, and elements that have other owners.
+func fullTextOf(r *Row) string {
+	text := r.text
+	if r.hasElements() {
+		text += "\xfd" + r.self.text // no cell has these bytes
+	}
+	for owner := r.owner; owner != nil; owner = owner.owner {
+		text += "\xfc" + owner.text
+	}
+	return text
+}

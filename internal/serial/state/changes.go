@@ -22,8 +22,9 @@ type Delta struct {
 	Changes []Change      `json:",omitempty"`
 	// HasDetourRows says that a [Detour] has added some of Rows, which stand for earlier ones.
 	HasDetourRows bool `json:",omitempty"`
-	// These are for a list. RowOwners has the owner of each of Rows, and Reordered the owners that have an order.
-	RowOwners, Reordered []*Owner `json:"-"`
+	// These are set by [Changes.Split]. Lineages has one for each of Rows, or none.
+	Lineages []Lineage `json:"-"`
+	Orders   []Order   `json:"-"`
 }
 
 // A Change is an inserted, updated or deleted row.
@@ -31,9 +32,8 @@ type Change struct {
 	// Before is nil for an insert, and After is nil for a delete.
 	Before, After Row
 	// Seen says for each cell of After how long after Delta.Began its value was first read.
-	Seen []time.Duration `json:",omitempty"`
-	// Owner is nil unless the row is an element of a list.
-	Owner *Owner `json:"-"`
+	Seen    []time.Duration `json:",omitempty"`
+	Lineage `json:"-"`
 }
 
 // Written returns the cells of After that Before lacks.

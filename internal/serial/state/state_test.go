@@ -62,10 +62,10 @@ func TestChanges(t *testing.T) {
 		got = append(got, printed(d.Name, d.Changes, d.Rows))
 	}
 	want := []string{
-		"orders[{[] [{of u-1002} {paid true}] [1s 1m0s] <nil>}] []",
-		"users[{[{id u-1001} {n 1}] [{id u-1001} {n 2}] [1m0s 1m0s] <nil>} {[{id u-1003} {n 7}] [] [] <nil>}] [[{id u-1002} {n 1}]]",
+		"orders[{[] [{of u-1002} {paid true}] [1s 1m0s] {<nil> <nil>}}] []",
+		"users[{[{id u-1001} {n 1}] [{id u-1001} {n 2}] [1m0s 1m0s] {<nil> <nil>}} {[{id u-1003} {n 7}] [] [] {<nil> <nil>}}] [[{id u-1002} {n 1}]]",
 		"rest[] []",
-		"dropped[{[{body x}] [] [] <nil>}] []",
+		"dropped[{[{body x}] [] [] {<nil> <nil>}}] []",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the changes are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

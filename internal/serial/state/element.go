@@ -18,8 +18,8 @@ type element struct {
 	lists map[string][]*element // by [Table.List]
 }
 
-// treeOf returns nil for a row that is nil. Seen may be nil.
-func treeOf(row Row, seen []time.Duration) *element {
+// elementOf returns nil for a row that is nil. Seen may be nil.
+func elementOf(row Row, seen []time.Duration) *element {
 	if row == nil {
 		return nil
 	}
@@ -86,16 +86,25 @@ func (e *element) text() string {
 	return b.String()
 }
 
-// columnsOf returns the columns of some elements, and of all that they hold.
-func columnsOf(elements []*element) (columns []string) {
-	for _, e := range elements {
-		columns = append(columns, Columns(e.cells)...)
-		for _, list := range e.lists {
-			columns = append(columns, columnsOf(list)...)
+// allCells returns its own cells with some path, and then those of its elements with the names of their lists as paths.
+func (e *element) allCells(path string) (all Row) {
+	for _, c := range e.cells {
+		all = append(all, Cell{c.Column, c.Value, path})
+	}
+	for _, name := range e.names() {
+		for _, inner := range e.lists[name] {
+			all = append(all, inner.allCells(name)...)
 		}
 	}
-	slices.Sort(columns)
-	return slices.Compact(columns)
+	return all
+}
+
+func columnsOf(elements []*element) []string {
+	var all []Row
+	for _, e := range elements {
+		all = append(all, e.allCells(""))
+	}
+	return Columns(all...)
 }
 
 // earlierPlaces returns for each element of a list where it has been in an earlier version, or NewElement. An element

@@ -12,15 +12,27 @@ import (
 // touched costs nothing, and one that a run has added counts as an inserted row. An object whose names are data is a
 // list of its values.
 
-// An Owner is the row or the element that holds the elements of one list.
-type Owner struct {
-	// Cells has its own cells and those of its own owners, as the run has left them.
+// A Tree is a row or an element that has lists. Its cells tell it from others whose own cells are alike.
+type Tree struct {
+	// Cells has those of its elements too, which keep their paths. They are as the run has found them, whatever it has
+	// done to them since, or else as it has inserted them.
 	Cells Row
+	// Outer is the tree that holds this one, or nil.
+	Outer *Tree
 	// IsEarlier says that it was there before the run, and IsLasting that it is still there too.
 	IsEarlier, IsLasting bool
-	// Order is nil if the earlier elements have kept their order, and all new ones come after them. Otherwise it has for
-	// each element its earlier place among those that are left, or NewElement. Columns has their columns then.
-	Order   []int
+}
+
+// A Lineage says where a row of split changes belongs. Owner is nil unless the row is an element, and Self is nil unless
+// it has elements.
+type Lineage struct{ Owner, Self *Tree }
+
+// An Order is that of a list in which the earlier elements have moved, or in which a new one comes before one of them.
+type Order struct {
+	Owner *Tree
+	// Places has for each element its earlier place among those that are left, or NewElement.
+	Places []int
+	// Columns are those of the elements.
 	Columns []string
 }
 
@@ -28,16 +40,19 @@ type Owner struct {
 const NewElement = -1
 
 // Split returns the changes with a delta for each list. It follows the delta of its table, whose rows keep only their
-// own cells. For whole, see [Tracker.Whole].
-func (all Changes) Split(whole func(table string) bool) (split Changes) {
+// own cells.
+func (all Changes) Split() (split Changes) {
+	if !slices.ContainsFunc(all, (*Delta).hasElements) {
+		return all
+	}
 	var start State // the earlier elements
-	owners := make(map[*Cell]*Owner)
+	lineages := make(map[*Cell]Lineage)
 	for _, d := range all {
 		if !d.hasElements() {
 			split = append(split, d)
 			continue
 		}
-		s := &splitter{table: d, lists: make(map[string]*Delta), owners: owners}
+		s := &splitter{table: d, lists: make(map[string]*Delta), lineages: lineages}
 		own, lists := s.split()
 		split = append(append(split, own), lists...)
 		for _, list := range lists {
@@ -45,16 +60,11 @@ func (all Changes) Split(whole func(table string) bool) (split Changes) {
 			list.Rows = nil
 		}
 	}
-	if start == nil {
-		return all
-	}
-	tracker := NewTracker(start, time.Time{})
-	tracker.Whole = whole
-	tracker.addEarlierRows(split)
+	NewTracker(start, time.Time{}).addEarlierRows(split)
 	for _, d := range split {
 		if d.List != "" {
 			for _, row := range d.Rows {
-				d.RowOwners = append(d.RowOwners, owners[&row[0]])
+				d.Lineages = append(d.Lineages, lineages[&row[0]])
 			}
 		}
 	}
@@ -72,26 +82,43 @@ type splitter struct {
 	table *Delta
 	// lists has the deltas by their values of [Table.List]. Their Rows are all earlier elements.
 	lists map[string]*Delta
-	// owners has those of the earlier elements, by their first cells.
-	owners map[*Cell]*Owner
+	// lineages has those of the earlier elements, by their first cells.
+	lineages map[*Cell]Lineage
 }
 
 func (s *splitter) split() (own *Delta, lists Changes) {
 	own = s.deltaOf("")
-	for _, row := range s.table.Rows {
-		own.Rows = append(own.Rows, treeOf(row, nil).cells)
-	}
-	for _, row := range Subtract(s.table.Rows, s.table.Replaced(), Row.Text) {
-		untouched := treeOf(row, nil)
-		s.addLists(untouched, untouched, nil)
-	}
+	isChanged := make(map[string]bool)
 	for _, c := range s.table.Changes {
-		s.add(own, treeOf(c.Before, nil), treeOf(c.After, c.Seen), nil)
+		if c.Before != nil || c.After != nil {
+			isChanged[c.Before.Text()] = true
+			s.add(own, elementOf(c.Before, nil), elementOf(c.After, c.Seen), nil)
+		}
+	}
+	for _, row := range s.table.Rows {
+		earlier := elementOf(row, nil)
+		self := treeOf(earlier, earlier, nil)
+		own.Rows, own.Lineages = append(own.Rows, earlier.cells), append(own.Lineages, Lineage{Self: self})
+		if !isChanged[row.Text()] {
+			s.addLists(earlier, earlier, self)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.lists))[1:] {
 		lists = append(lists, s.lists[name])
 	}
 	return own, lists
+}
+
+// treeOf returns nil if neither version of a row or an element has a list.
+func treeOf(before, after *element, outer *Tree) *Tree {
+	if before.names() == nil && after.names() == nil {
+		return nil
+	}
+	t := &Tree{Outer: outer, IsEarlier: before != nil, IsLasting: before != nil && after != nil}
+	if e := cmp.Or(before, after); e.cells != nil || outer != nil { // otherwise it only holds the tables of a document
+		t.Cells = e.allCells("")
+	}
+	return t
 }
 
 func (s *splitter) deltaOf(list string) *Delta {
@@ -107,45 +134,43 @@ func (s *splitter) deltaOf(list string) *Delta {
 }
 
 // add notes what has become of a row or an element. Either version may be nil, and so is the owner of a row.
-func (s *splitter) add(d *Delta, before, after *element, owner *Owner) {
-	c := Change{Before: s.rowOf(before, owner), After: s.rowOf(after, owner), Owner: owner}
+func (s *splitter) add(d *Delta, before, after *element, owner *Tree) {
+	lineage := Lineage{Owner: owner, Self: treeOf(before, after, owner)}
+	c := Change{Before: s.rowOf(before, owner), After: s.rowOf(after, owner), Lineage: lineage}
 	if c.After != nil {
 		inherited := make([]time.Duration, len(c.After)-len(after.cells))
 		c.Seen = slices.Concat(after.seen, inherited)
 	}
 	if c.Before != nil && owner != nil {
-		d.Rows, s.owners[&c.Before[0]] = append(d.Rows, c.Before), owner
+		d.Rows, s.lineages[&c.Before[0]] = append(d.Rows, c.Before), lineage
 	}
 	if !slices.Equal(c.Before, c.After) || (c.Before == nil) != (c.After == nil) {
 		d.Changes = append(d.Changes, c)
 	}
-	s.addLists(before, after, owner)
+	s.addLists(before, after, lineage.Self)
 }
 
-// rowOf returns nil for an element that only holds others. One in a response also names its caller.
-func (s *splitter) rowOf(e *element, owner *Owner) Row {
+// rowOf returns nil for an element that only holds others. One in a response also gets the key of that response.
+func (s *splitter) rowOf(e *element, owner *Tree) Row {
 	switch {
 	case e == nil, e.cells == nil && e.lists != nil:
 		return nil
 	case owner == nil || s.table.Origin != Response:
 		return present(e.cells)
 	}
-	isNoKey := func(c Cell) bool { return !slices.Contains(s.table.Key, c.Column) }
-	return slices.Concat(e.cells, slices.DeleteFunc(slices.Clone(owner.Cells), isNoKey))
+	for owner.Outer != nil {
+		owner = owner.Outer
+	}
+	return slices.Concat(e.cells, owner.Cells[:len(s.table.Key)]) // the key comes first
 }
 
-func (s *splitter) addLists(before, after *element, outer *Owner) {
-	cells := cmp.Or(after, before).cells
-	if outer != nil && (before.names() != nil || after.names() != nil) {
-		cells = slices.Concat(outer.Cells, cells)
-	}
+func (s *splitter) addLists(before, after *element, owner *Tree) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(before.names(), after.names())))) {
-		owner := &Owner{Cells: cells, IsEarlier: before != nil, IsLasting: before != nil && after != nil}
 		s.addList(s.deltaOf(name), before.list(name), after.list(name), owner)
 	}
 }
 
-func (s *splitter) addList(d *Delta, before, after []*element, owner *Owner) {
+func (s *splitter) addList(d *Delta, before, after []*element, owner *Tree) {
 	places, isLeft := earlierPlaces(before, after), make([]bool, len(before))
 	for i, place := range places {
 		if place == NewElement {
@@ -160,15 +185,16 @@ func (s *splitter) addList(d *Delta, before, after []*element, owner *Owner) {
 			s.add(d, e, nil, owner)
 		}
 	}
-	if first := slices.Concat(before, after)[0]; first.key != "" {
-		d.Key = []string{first.cells[0].Column}
-	} else if owner.Order = orderOf(places); owner.Order != nil {
-		owner.Columns = columnsOf(after)
-		d.Reordered = append(d.Reordered, owner)
+	if strings.HasSuffix(d.List, keyStep) { // an object has no order
+		if d.Origin != Response {
+			d.Key = []string{join(d.ListName(), KeyField)}
+		}
+	} else if places := orderOf(places); places != nil {
+		d.Orders = append(d.Orders, Order{owner, places, columnsOf(after)})
 	}
 }
 
-// orderOf returns [Owner.Order] for the earlier places of some elements.
+// orderOf returns [Order.Places] for the earlier places of some elements, or nil if they need no order.
 func orderOf(places []int) []int {
 	left := slices.DeleteFunc(slices.Clone(places), func(place int) bool { return place == NewElement })
 	if slices.IsSorted(left) && slices.Equal(left, places[:len(left)]) {
