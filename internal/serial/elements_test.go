@@ -70,7 +70,8 @@ var elementRows = []verdictRow{{
 }, {
 	name: "a job may not repeat an element along with its attempt",
 	program: programOf(buyWithQueue.also(func(s *shop, value string) {
-		s.after(time.Second, func() { s.replace("jobs: id="+value, "jobs: id="+value+" state=done attempts=1 paid=[49]") })
+		job := "jobs: id=" + value
+		s.after(time.Second, func() { s.replace(job, job+" state=done attempts=1 paid=[49]") })
 	})),
 	steps: alone("buy"), responses: got(success200),
 	end:  data{stock(10), paidOrder, receipt, "jobs: id=value-1 state=done attempts=2 paid=[49,49]"},

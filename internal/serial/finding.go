@@ -326,7 +326,9 @@ func inAllRows(t *state.Delta, column, value string) bool {
 func sideBySide(d compare.Difference) trace.RowDifference {
 	const maxCellLen = 400
 	t := d.Table()
-	out := trace.RowDifference{Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Fields()}
+	out := trace.RowDifference{
+		Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Fields(),
+	}
 	fields := func(row state.Row) (all []trace.Field) {
 		for _, column := range state.Columns(row) {
 			value, _ := row.Value(column)

@@ -32,7 +32,8 @@ func (s *Spec) judgeRetry(h History, v *Verdict) {
 	}
 	// The attempts together have to leave what one request does.
 	retry.Step = call.Step
-	h.Calls = append(slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Input == call.Input }), retry)
+	isAttempt := func(c Call) bool { return c.Input == call.Input }
+	h.Calls = append(slices.DeleteFunc(slices.Clone(h.Calls), isAttempt), retry)
 	for _, stage := range []Stage{AfterSteps, AfterMinutes, AfterHours} {
 		if j := s.newJudge(h, stage, quick); j.explaining(h.Retry.Changes, j.diff) != nil {
 			v.Findings[0].completeByRetry(s.Actions[call.Action].Name)

@@ -13,7 +13,8 @@ import (
 // number is left out, since it could not be told from an amount where other rows refer to it.
 func (l *learner) findCounters() map[string]bool {
 	values, isCounter := make(map[column][]string), make(map[column]bool)
-	lengths := make(map[column][]int) // of lists, whose numbers may well be constants, such as the codes of two products
+	// The numbers in a list may well be constants, such as the codes of two products. So its length has to vary too.
+	lengths := make(map[column][]int)
 	for _, p := range l.parts {
 		if strings.HasSuffix(p.table, treeRows) { // they repeat the cells of rows
 			continue

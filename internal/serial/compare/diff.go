@@ -57,7 +57,8 @@ func (d *Difference) Fields() []string {
 	return slices.Compact(columns)
 }
 
-// Replaced returns the wanted row, or else the owner of an element that a run has added to an earlier row. It may be nil.
+// Replaced returns the wanted row, or else the owner of an element that a run has added to an earlier row. It may
+// be nil.
 func (d *Difference) Replaced() *Row {
 	if owner := d.row().owner; d.Want == nil && owner != nil && owner.tree.IsEarlier && len(owner.Masked) > 0 {
 		return owner

@@ -39,8 +39,9 @@ func withElements(differences []Difference) (all []Difference) {
 		}
 		row, id := d.row(), d.Table().ID()
 		holds := func(i int) bool {
-			outer := all[i].Table().List
-			return (all[i].Got == nil) == (d.Got == nil) && outer != row.Table.List && strings.HasPrefix(row.Table.List, outer)
+			rest, isWithin := strings.CutPrefix(row.Table.List, all[i].Table().List)
+			isOnSameSide := (all[i].Got == nil) == (d.Got == nil)
+			return isOnSameSide && isWithin && rest != ""
 		}
 		if i := slices.IndexFunc(holders[id], holds); i >= 0 && !row.owner.tree.IsLasting {
 			all[holders[id][i]].Elements = append(all[holders[id][i]].Elements, row)
@@ -54,7 +55,8 @@ func withElements(differences []Difference) (all []Difference) {
 	return all
 }
 
-// diffLists compares which rows have which elements, and in which order. It leaves out the tables with other differences.
+// diffLists compares which rows have which elements, and in which order. It leaves out the tables with other
+// differences.
 func (m *Model) diffLists(got, want view, found []Difference) (all []Difference) {
 	differs := make(map[string]bool)
 	for _, d := range found {

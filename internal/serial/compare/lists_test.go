@@ -22,19 +22,20 @@ func TestRowsAreToldApartByTheirElements(t *testing.T) {
 		keys   = `{"t": [{"name": "ann", "keys": ["$hex%d"]}, {"name": "bob", "keys": ["$hex%d"]}]}`
 	)
 	f := fmt.Sprintf
+	noOrder, unpaid := "{"+users+"}", f(states, "new", "new")
 	ofA, ofB := f(refund, `{"order": $A}`), f(refund, `{"order": $B}`)
 	for name, c := range map[string]struct{ before, wanted, got, want string }{
-		"lines of another user":   {"{" + users + "}", f(orders, "mug", "pot"), f(orders, "pot", "mug"), "link orders.user"},
-		"another earlier order":   {f(refund, ""), ofA, ofB, "link refunds.order"},
-		"another new order":       {"{}", ofA, ofB, "link refunds.order"},
-		"another cart":            {f(carts, "", ""), f(carts, `, "mug"`, ""), f(carts, "", `, "mug"`), "t.items"},
-		"one of two equal carts":  {f(twins, "", ""), f(twins, "1", "2"), f(twins, "1, 2", ""), "t.items"},
-		"another order is paid":   {f(states, "new", "new"), f(states, "paid", "new"), f(states, "new", "paid"), "t.id+state"},
-		"two lists are crossed":   {"{}", f(mails, "a.pdf", "b.pdf"), f(mails, "b.pdf", "a.pdf"), "t.to"},
-		"another plan is longer":  {f(plans, "99h", "99h"), f(plans, "820h", "99h"), f(plans, "99h", "820h"), "t.plans"},
-		"times change their rows": {"{}", f(plans, "8760h", "720h"), f(plans, "720h", "8760h"), "t.plans"},
-		"another key is replaced": {f(keys, 1, 2), f(keys, 3, 2), f(keys, 1, 3), "t.keys"},
-		"a time is only touched":  {f(plans, "-1h", "-1h"), f(plans, "0s", "-1h"), f(plans, "0s", "0s"), ""},
+		"another user":        {noOrder, f(orders, "mug", "pot"), f(orders, "pot", "mug"), "link orders.user"},
+		"an earlier order":    {f(refund, ""), ofA, ofB, "link refunds.order"},
+		"another new order":   {"{}", ofA, ofB, "link refunds.order"},
+		"another cart":        {f(carts, "", ""), f(carts, `, "mug"`, ""), f(carts, "", `, "mug"`), "t.items"},
+		"two equal carts":     {f(twins, "", ""), f(twins, "1", "2"), f(twins, "1, 2", ""), "t.items"},
+		"another is paid":     {unpaid, f(states, "paid", "new"), f(states, "new", "paid"), "t.id+state"},
+		"lists are crossed":   {"{}", f(mails, "a.pdf", "b.pdf"), f(mails, "b.pdf", "a.pdf"), "t.to"},
+		"another is longer":   {f(plans, "99h", "99h"), f(plans, "820h", "99h"), f(plans, "99h", "820h"), "t.plans"},
+		"times are crossed":   {"{}", f(plans, "8760h", "720h"), f(plans, "720h", "8760h"), "t.plans"},
+		"another is replaced": {f(keys, 1, 2), f(keys, 3, 2), f(keys, 1, 3), "t.keys"},
+		"a time is touched":   {f(plans, "-1h", "-1h"), f(plans, "0s", "-1h"), f(plans, "0s", "0s"), ""},
 	} {
 		if found := differences(c.before, c.wanted, c.wanted, time.Second); found != "" {
 			t.Errorf("%s: the right data has the difference %q", name, found)
@@ -70,6 +71,23 @@ func TestIgnoredRowsTakeTheirElementsAlong(t *testing.T) {
 		}})
 		if got := summary(m.Diff(run(2, c.got), wanted)); got != c.want {
 			t.Errorf("with %q, %s has the difference %q; want %q", c.entry, c.got, got, c.want)
+		}
+	}
+}
+
+func TestRequestThatHasOnlyAListIsARow(t *testing.T) {
+	sent := func(count int) state.Changes {
+		table := &state.Table{Name: "POST /events", Sent: true}
+		for range count {
+			table.Rows = append(table.Rows, state.Row{}.With("", `{"events": ["paid", "sent"]}`))
+		}
+		return state.NewTracker(nil, start).Changes(state.State{table}, start)
+	}
+	options := Options{Start: start, Ignore: Ignore{RepeatsOf("POST /events")}}
+	m := Learn(options, []Group{{Runs: []state.Changes{sent(1)}}})
+	for count, want := range []string{"missing POST /events", "", ""} {
+		if got := summary(m.Diff(sent(count), sent(1))); got != want {
+			t.Errorf("%d requests have the difference %q; want %q", count, got, want)
 		}
 	}
 }

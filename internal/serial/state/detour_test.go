@@ -39,7 +39,8 @@ func TestDetourIsUndone(t *testing.T) {
 				}
 				return text
 			}
-			got, want := describe(Detour{Before: read(row.before), After: read(row.after)}.Undo(read(row.later))), describe(read(row.want))
+			detour := Detour{Before: read(row.before), After: read(row.after)}
+			got, want := describe(detour.Undo(read(row.later))), describe(read(row.want))
 			if got != want {
 				t.Errorf("the changes are %s; want %s", got, want)
 			}
@@ -48,7 +49,8 @@ func TestDetourIsUndone(t *testing.T) {
 }
 
 func TestDetourWithinTheColumnsOfAnother(t *testing.T) {
-	tracker := NewTracker(Tables("rest", `{"carts": [{"old": true}], "mails": [], "logins": 1, "round": 1}`), time.Time{})
+	start := Tables("rest", `{"carts": [{"old": true}], "mails": [], "logins": 1, "round": 1}`)
+	tracker := NewTracker(start, time.Time{})
 	read := func(text string) Changes { return tracker.Changes(Tables("rest", text), time.Time{}) }
 	first := read(`{"carts": [], "mails": [{"n": 1}], "logins": 2, "round": 2}`)
 	second := read(`{"carts": [], "mails": [{"n": 1}, {"n": 2}], "logins": 3, "round": 2}`)

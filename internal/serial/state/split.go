@@ -23,8 +23,8 @@ type Tree struct {
 	IsEarlier, IsLasting bool
 }
 
-// A Lineage says where a row of split changes belongs. Owner is nil unless the row is an element, and Self is nil unless
-// it has elements.
+// A Lineage says where a row of split changes belongs. Owner is nil unless the row is an element, and Self is nil
+// unless it has elements.
 type Lineage struct{ Owner, Self *Tree }
 
 // An Order is that of a list in which the earlier elements have moved, or in which a new one comes before one of them.
@@ -97,7 +97,7 @@ func (s *splitter) split() (own *Delta, lists Changes) {
 	}
 	for _, row := range s.table.Rows {
 		earlier := elementOf(row, nil)
-		self := treeOf(earlier, earlier, nil)
+		self := s.treeOf(earlier, earlier, nil)
 		own.Rows, own.Lineages = append(own.Rows, earlier.cells), append(own.Lineages, Lineage{Self: self})
 		if !isChanged[row.Text()] {
 			s.addLists(earlier, earlier, self)
@@ -110,15 +110,22 @@ func (s *splitter) split() (own *Delta, lists Changes) {
 }
 
 // treeOf returns nil if neither version of a row or an element has a list.
-func treeOf(before, after *element, outer *Tree) *Tree {
+func (s *splitter) treeOf(before, after *element, outer *Tree) *Tree {
 	if before.names() == nil && after.names() == nil {
 		return nil
 	}
 	t := &Tree{Outer: outer, IsEarlier: before != nil, IsLasting: before != nil && after != nil}
-	if e := cmp.Or(before, after); e.cells != nil || outer != nil { // otherwise it only holds the tables of a document
+	if e := cmp.Or(before, after); outer != nil || !s.isWrapper(e) {
 		t.Cells = e.allCells("")
 	}
 	return t
+}
+
+// isWrapper reports whether a row only holds the lists of a document, such as the result of a GET request. Any other
+// row is a record, even without cells of its own.
+func (s *splitter) isWrapper(row *element) bool {
+	isDocument := s.table.Server == "" && !s.table.Sent
+	return isDocument && row.cells == nil && row.lists != nil
 }
 
 func (s *splitter) deltaOf(list string) *Delta {
@@ -135,7 +142,7 @@ func (s *splitter) deltaOf(list string) *Delta {
 
 // add notes what has become of a row or an element. Either version may be nil, and so is the owner of a row.
 func (s *splitter) add(d *Delta, before, after *element, owner *Tree) {
-	lineage := Lineage{Owner: owner, Self: treeOf(before, after, owner)}
+	lineage := Lineage{Owner: owner, Self: s.treeOf(before, after, owner)}
 	c := Change{Before: s.rowOf(before, owner), After: s.rowOf(after, owner), Lineage: lineage}
 	if c.After != nil {
 		inherited := make([]time.Duration, len(c.After)-len(after.cells))
@@ -153,10 +160,12 @@ func (s *splitter) add(d *Delta, before, after *element, owner *Tree) {
 // rowOf returns nil for an element that only holds others. One in a response also gets the key of that response.
 func (s *splitter) rowOf(e *element, owner *Tree) Row {
 	switch {
-	case e == nil, e.cells == nil && e.lists != nil:
+	case e == nil, owner == nil && s.isWrapper(e):
 		return nil
-	case owner == nil || s.table.Origin != Response:
+	case owner == nil:
 		return present(e.cells)
+	case e.cells == nil, s.table.Origin != Response:
+		return e.cells
 	}
 	for owner.Outer != nil {
 		owner = owner.Outer

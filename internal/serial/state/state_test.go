@@ -59,13 +59,13 @@ func TestChanges(t *testing.T) {
 		"orders": [{"of": "u-1002", "paid": true}]}`), began.Add(time.Minute))
 	var got []string
 	for _, d := range changes {
-		got = append(got, printed(d.Name, d.Changes, d.Rows))
+		got = append(got, strings.ReplaceAll(printed(d.Name, d.Changes, d.Rows), printed(" ", Lineage{}), ""))
 	}
 	want := []string{
-		"orders[{[] [{of u-1002} {paid true}] [1s 1m0s] {<nil> <nil>}}] []",
-		"users[{[{id u-1001} {n 1}] [{id u-1001} {n 2}] [1m0s 1m0s] {<nil> <nil>}} {[{id u-1003} {n 7}] [] [] {<nil> <nil>}}] [[{id u-1002} {n 1}]]",
+		"orders[{[] [{of u-1002} {paid true}] [1s 1m0s]}] []",
+		"users[{[{id u-1001} {n 1}] [{id u-1001} {n 2}] [1m0s 1m0s]} {[{id u-1003} {n 7}] [] []}] [[{id u-1002} {n 1}]]",
 		"rest[] []",
-		"dropped[{[{body x}] [] [] {<nil> <nil>}}] []",
+		"dropped[{[{body x}] [] []}] []",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the changes are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
