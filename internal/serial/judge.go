@@ -132,8 +132,24 @@ func (j *judge) hasRaced(o order) bool {
 	return slices.ContainsFunc(j.diff(own.Changes[j.stage], usual), func(d compare.Difference) bool {
 		inSameTable := func(e compare.Difference) bool { return e.Got != nil && e.Table().ID() == d.Table().ID() }
 		isOnlyAhead := d.Got != nil && d.Link == nil && !slices.ContainsFunc(beyondTheEnd, inSameTable)
-		return !isOnlyAhead && j.showsRace(o, d)
+		return !isOnlyAhead && j.showsRace(o, d) && !j.isLateWorkOfSetup(o, d)
 	})
+}
+
+// isLateWorkOfSetup reports whether the variation of an order has a difference even without its requests. A poller may
+// take up the work of the setup before the start in one run, and after it in another.
+func (j *judge) isLateWorkOfSetup(o order, d compare.Difference) bool {
+	if o.script.Setup == nil {
+		return false
+	}
+	if o.script.Seed == 0 { // only a run with the world's own seed shows what the world's setup has done
+		return false
+	}
+	usual := idleScript(j.history.Scenario)
+	own := usual
+	own.Variation, own.Seed = o.script.Variation, o.script.Seed
+	idle := j.model.DiffRows(j.reference(own).Changes[AfterHours], j.reference(usual).Changes[AfterHours])
+	return slices.ContainsFunc(idle, func(other compare.Difference) bool { return meet(d, other) })
 }
 
 // showsRace reports whether a difference between two runs of an order is more than a matter of timing.

@@ -412,9 +412,36 @@ var lateRows = []verdictRow{{
 	steps: alone("buy"), responses: got(success200), end: boughtOnce, more: withFinal(success200),
 	want: []found{{results.LostEffect, plan.SawAccepted, "-mail -orders stock.count"}},
 }, {
+	name:    "work of the setup may come after the start, if it does so with the world's seed",
+	program: mailingLateIf(func(s Script) bool { return s.Seed == worldSeed }),
+	steps:   restockAndBuy, responses: got(success200), end: withLateMail, more: withWorldSeed, warns: "mail",
+}, {
+	name:    "work of the setup that is late with another seed excuses nothing",
+	program: mailingLateIf(func(s Script) bool { return s.Variation == 1 && s.Setup != nil }),
+	steps:   restockAndBuy, responses: got(success200), end: withLateMail, more: withWorldSeed, warns: "mail",
+	want: []found{{results.DuplicatedEffect, plan.SawAccepted, "+mail"}},
+}, {
 	name:  "a final request that was never sent promises nothing",
 	steps: alone("buy"), responses: got(success200), end: boughtOnce, more: withFinal(Response{Outcome: Unsent}),
 }}
+
+const worldSeed = 7
+
+func withWorldSeed(h *History, _ data) { h.Seed = worldSeed }
+
+var (
+	restockAndBuy = []plan.Step{{Request: "restock", Start: plan.Setup}, {Request: "buy"}}
+	withLateMail  = data{stock(13), paidOrder, receipt, receipt}
+)
+
+// mailingLateIf returns a program whose restocking sends a mail like that of a purchase, in some runs a minute later.
+func mailingLateIf(isLate func(Script) bool) program {
+	return programOf(buy, restock.also(func(s *shop, _ string) {
+		if isLate(s.script) {
+			s.after(time.Minute, func() { s.add(receipt) })
+		}
+	}))
+}
 
 func withFinal(response Response) func(*History, data) {
 	return func(h *History, _ data) {

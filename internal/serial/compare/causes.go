@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -14,13 +15,13 @@ import (
 
 // patternOf returns the pattern of some samples, and reports whether it covers all words that vary between them.
 func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
-	p.constant = make(map[string]bool)
+	p.constant, p.roots = make(map[string]bool), rootsIn(groups)
 	varying, unexplained := make(map[string]bool), make(map[string]bool)
 	var ofVariations []string
 	for _, samples := range groups {
 		p.hasUnixTimes = p.hasUnixTimes || l.movesWithClock(samples)
-		counts := samplesByWord(samples)
-		inTwins, twins := wordsOfTwins(samples)
+		counts := samplesByWord(samples, p.words)
+		inTwins, twins := wordsOfTwins(samples, p.words)
 		hasUnexplained := false
 		for word, n := range inTwins {
 			if n == twins && counts[word] < len(samples) && !l.counted[word] {
@@ -82,16 +83,39 @@ func foreignLetters(ids []string) (letters string) {
 
 // wordsOfTwins is samplesByWord for the original of a group and its twins, and also returns how many those are. It
 // returns nothing unless there are both.
-func wordsOfTwins(samples []sample) (counts map[string]int, all int) {
+func wordsOfTwins(samples []sample, words splitter) (counts map[string]int, all int) {
 	own := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.role == variation })
 	if len(own) < 2 || own[0].role != original {
 		return nil, 0
 	}
-	return samplesByWord(own), len(own)
+	return samplesByWord(own, words), len(own)
 }
 
+// rootsIn returns those that all samples of some group have.
+func rootsIn(groups [][]sample) roots {
+	all := make(roots)
+	rootsOf := func(value string) iter.Seq2[int, string] {
+		return func(yield func(int, string) bool) {
+			for at, chunk := range chunks(value) {
+				if root := rootOf(chunk); root != "" && !yield(at, root) {
+					return
+				}
+			}
+		}
+	}
+	for _, samples := range groups {
+		for root, n := range samplesByWord(samples, rootsOf) {
+			all[root] = all[root] || n > 1 && n == len(samples)
+		}
+	}
+	return all
+}
+
+// A splitter is a function like [words].
+type splitter func(value string) iter.Seq2[int, string]
+
 // samplesByWord counts how many of some samples have each word.
-func samplesByWord(samples []sample) map[string]int {
+func samplesByWord(samples []sample, words splitter) map[string]int {
 	counts := make(map[string]int)
 	for _, s := range samples {
 		seen := make(map[string]bool)

@@ -215,3 +215,25 @@ func TestKeysThatLookDifferentHaveOneStructure(t *testing.T) {
 		t.Errorf("an id of digits has the difference %q", got)
 	}
 }
+
+func TestLongPathIsNoToken(t *testing.T) {
+	run := func(stored, linked string) state.Changes {
+		const form = `{"orders": [{"ref": %q}], "mail": [{"text": "See https://shop.example/api/orders/%s/view"}]}`
+		return inRun(0, fmt.Sprintf(form, stored, linked))
+	}
+	same := func(id string) state.Changes { return run(id, id) }
+	wanted := same("aB3dEf9h")
+	twins := []state.Changes{same("Zy7xWv2u")}
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{wanted}, Twins: twins}})
+	for name, c := range map[string]struct {
+		got  state.Changes
+		want string
+	}{
+		"an id without capitals": {same("qoi4bagx"), ""},
+		"another id":             {run("Kl5mNo6p", "Qr7sTu8v"), "link orders.ref"},
+	} {
+		if got := summary(m.Diff(c.got, wanted)); got != c.want {
+			t.Errorf("%s has the difference %q; want %q", name, got, c.want)
+		}
+	}
+}

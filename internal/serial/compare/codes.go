@@ -20,7 +20,7 @@ func (r reference) route() route { return route{r.from.column, r.to.column} }
 
 // codesIn returns the words of a masked cell that may be codes.
 func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
-	for _, word := range words(c.Value) {
+	for _, word := range r.words(c.Value) {
 		if !r.constant[word] {
 			codes = append(codes, state.Cell{Column: c.Column, Value: word})
 		}

@@ -144,7 +144,7 @@ func (l *learner) areConsecutive(values []string) bool {
 // hasCounted reports whether some samples have an id of a counter.
 func (l *learner) hasCounted(groups [][]sample) bool {
 	for _, samples := range groups {
-		for word := range samplesByWord(samples) {
+		for word := range samplesByWord(samples, words) {
 			if l.counted[word] {
 				return true
 			}

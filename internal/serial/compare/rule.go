@@ -46,6 +46,7 @@ type pattern struct {
 	idLength int
 	// foreign has letters that none of the ids has had, although they would have if their alphabet had them.
 	foreign string
+	roots
 	// hasUnixTimes says that numbers have moved with the clock.
 	hasUnixTimes bool
 }
@@ -86,7 +87,7 @@ func (r *rule) mask(v value, start time.Time) (masked string, ids []string) {
 func (p pattern) apply(text string, start time.Time) (masked string, ids []string) {
 	var b strings.Builder
 	done := 0
-	for at, word := range words(text) {
+	for at, word := range p.words(text) {
 		switch {
 		case p.constant[word], isZeroTime(word), isZeroID(word):
 			continue

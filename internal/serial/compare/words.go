@@ -33,13 +33,31 @@ func isNumber(text string) bool {
 
 // words yields the words of a value, each with the index at which it begins. A time is one word,
 // and so is a token, whereas a path has a word for each of its parts.
-func words(value string) iter.Seq2[int, string] {
+func words(value string) iter.Seq2[int, string] { return roots(nil).words(value) }
+
+// roots are the first segments of the paths that all references have, such as "/orders/". Only they tell a long path
+// from a token in Base64.
+type roots map[string]bool
+
+// rootOf returns "" unless a chunk begins as a path or as the rest of a URL does.
+func rootOf(chunk string) string {
+	rest := strings.TrimLeft(chunk, "/")
+	if end := strings.IndexByte(rest, '/'); rest != chunk && end > 0 {
+		return chunk[:len(chunk)-len(rest)+end+1]
+	}
+	return ""
+}
+
+func (known roots) words(value string) iter.Seq2[int, string] {
+	isWhole := func(chunk string) bool {
+		return isToken(chunk) && !known[rootOf(chunk)] || isNumber(chunk) || isMoment(chunk)
+	}
 	return func(yield func(int, string) bool) {
 		for first, text := range chunks(value) {
 			start := first
 			for text != "" {
 				end := strings.IndexAny(text, "+/.=")
-				if end < 0 || start == first && (isToken(text) || isNumber(text) || isMoment(text)) {
+				if end < 0 || start == first && isWhole(text) {
 					end = len(text)
 				}
 				if end > 0 && !yield(start, text[:end]) {
