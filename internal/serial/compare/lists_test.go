@@ -112,3 +112,23 @@ func TestElementIsRoutineIfItsRowIs(t *testing.T) {
 		}
 	}
 }
+
+func TestNumberedRowsOfAnIdleSystemAreRoutine(t *testing.T) {
+	const sale = `{"text": "sale", "about": "value-1"}`
+	run := func(ticks int, rows ...string) state.Changes {
+		for n := range ticks {
+			rows = append(rows, fmt.Sprintf(`{"text": "tick", "by": "monitor", "number": %d}`, n))
+		}
+		return inRun(0, tableOf(rows...))
+	}
+	m := Learn(Options{Start: start, Names: []string{"value-1"}}, []Group{
+		{Runs: []state.Changes{run(3), run(4)}, Idle: true},
+		{Runs: []state.Changes{run(3, sale), run(4, sale)}},
+	})
+	if got := summary(m.Diff(run(2, sale), run(3, sale))); got != "" {
+		t.Errorf("a run with fewer rounds has the difference %q", got)
+	}
+	if got := summary(m.Diff(run(3), run(3, sale))); got != "missing t" {
+		t.Errorf("a lost sale has the difference %q", got)
+	}
+}

@@ -32,9 +32,21 @@ func (m *Model) learnSteady(g Group) {
 			}
 		}
 	}
+	// Rows that an idle system numbers, as in a log, are there once each. All runs have the first ones, but no more
+	// surely than the last.
+	isNumbered := make(map[shape]bool) // by the kinds of rows
+	kindOf := func(own shape) shape { return shape{own.table, examples[own].Kind()} }
+	for own, n := range counts {
+		if g.Idle && slices.Min(n) == 0 && slices.Max(n) == 1 {
+			isNumbered[kindOf(own)] = true
+		}
+	}
 	for own, n := range counts {
 		steady, known := m.steady[own]
 		m.steady[own] = (steady || !known) && slices.Min(n) == slices.Max(n)
+		if slices.Max(n) == 1 && isNumbered[kindOf(own)] {
+			m.steady[own] = false
+		}
 		if g.Idle && !g.IsReread {
 			m.routine[own.table] = append(m.routine[own.table], examples[own])
 		}
