@@ -160,6 +160,7 @@ func TestCopyInAnotherForm(t *testing.T) {
 		"its beginning":  {id, func(id string) string { return "Order " + strings.ToUpper(id[:8]) }},
 		"without dashes": {id, func(id string) string { return strings.ReplaceAll(id, "-", "") }},
 		"in Base64":      {id, func(id string) string { return encode("Order:" + id) }},
+		"with a slash":   {id, func(id string) string { return base64.StdEncoding.EncodeToString([]byte("??? " + id)) }},
 		"in a token":     {id, func(id string) string { return "eyJhbGciOiJub25lIn0." + encode(`{"sub":"`+id+`"}`) }},
 	} {
 		run := func(stored, shown int) state.Changes {
