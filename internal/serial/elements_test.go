@@ -88,6 +88,19 @@ var elementRows = []verdictRow{{
 	steps: alone("book"), responses: got(success200), more: withoutFaults,
 	end: data{stock(10), `rooms: id=hall days={"2031-05-01":["value-1"]}`},
 }, {
+	name: "an element that a job changes in only some runs is no write of the request",
+	program: program{routes: []route{buy}, boot: func(s *shop) {
+		const late, done = `rooms: id=hall days=["done","open"]`, `rooms: id=hall days=["done","done"]`
+		if s.script.Variation == 0 {
+			s.add(done)
+			return
+		}
+		s.add(late)
+		s.after(time.Second, func() { s.replace(late, done) })
+	}},
+	steps: alone("buy"), responses: got(success200), more: withoutFaults,
+	end: withRows(boughtOnce, `rooms: id=hall days=["done","done"]`),
+}, {
 	name:    "a response may have the element of a concurrent request",
 	program: withCart(showingCart), steps: twoPicks,
 	responses: slices.Repeat(got(cartResponse("bag", "value-1", "value-2")), 2),

@@ -62,7 +62,6 @@ func (own ownership) inserts(table *state.Delta, row *compare.Row) bool {
 // column too, the request has to make a difference in both variations.
 func (own ownership) updates(table *state.Delta, c state.Change, column string) bool {
 	other, ok := own.idleChangeOf(table, c)
-	_, isWritten := other.Written().Value(column)
 	switch {
 	case own.isCached(table, c.After):
 		return false
@@ -70,7 +69,7 @@ func (own ownership) updates(table *state.Delta, c state.Change, column string) 
 		return true
 	case column == "":
 		return false
-	case !isWritten:
+	case !slices.Contains(other.Columns(), column):
 		return other.After != nil
 	}
 	return own.differ(table, c.After, other.After, column) &&
