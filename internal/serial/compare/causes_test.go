@@ -2,6 +2,7 @@ package compare
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -235,5 +236,28 @@ func TestLongPathIsNoToken(t *testing.T) {
 		if got := summary(m.Diff(c.got, wanted)); got != c.want {
 			t.Errorf("%s has the difference %q; want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestCounterInTheKeysOfHashes(t *testing.T) {
+	receipts := func(orders ...string) state.Changes {
+		table := &state.Table{Name: "receipt:*", Key: []string{state.FamilyColumn, "field"}, MayBeCache: true}
+		for i, order := range orders {
+			key := slices.Clip(state.Row{}.With(state.FamilyColumn, fmt.Sprint("receipt:", 70001+i)))
+			table.Rows = append(table.Rows, key.With("field", "order").With("value", order), key.With("field", "paid"))
+		}
+		return state.NewTracker(nil, start).Changes(state.State{table}, start)
+	}
+	wanted := receipts("mug", "pot")
+	both := Group{Runs: []state.Changes{wanted, wanted}}
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{receipts("mug")}}, both})
+	if got := summary(m.Diff(receipts("pot", "mug"), wanted)); got != "" {
+		t.Errorf("numbers that are drawn in the other order have the difference %q", got)
+	}
+	if m.Diff(receipts("pot", "pot"), wanted) == nil {
+		t.Error("the receipt of another order is no difference")
+	}
+	if Learn(Options{Start: start}, []Group{both}).Diff(receipts("pot", "mug"), wanted) == nil {
+		t.Error("two numbers that all runs have pass for a counter")
 	}
 }

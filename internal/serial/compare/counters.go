@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // A counter that no store can move gives out the same ids in each run, so they don't vary between references. But two
@@ -13,7 +15,8 @@ import (
 // number is left out, since it could not be told from an amount where other rows refer to it.
 func (l *learner) findCounters() map[string]bool {
 	values, isCounter := make(map[column][]string), make(map[column]bool)
-	// The numbers in a list may well be constants, such as the codes of two products. So its length has to vary too.
+	// The numbers in a list or in the keys of Redis may well be constants, such as the codes of two products. So there
+	// have to be more of them in some runs than in others.
 	lengths := make(map[column][]int)
 	for _, p := range l.parts {
 		if strings.HasSuffix(p.table, treeRows) { // they repeat the cells of rows
@@ -26,7 +29,7 @@ func (l *learner) findCounters() map[string]bool {
 				if soFar, known := isCounter[c]; len(own) > 1 && (soFar || !known) {
 					isCounter[c] = l.areConsecutive(own)
 				}
-				if p.list != "" {
+				if p.list != "" || rows[0].Table.MayBeCache {
 					lengths[c] = append(lengths[c], len(own))
 				}
 			}
@@ -111,16 +114,33 @@ func (l *learner) earlierWords() map[string]bool {
 	return found
 }
 
+// insertedValues returns those of some rows by column. For a key such as "order:10601:lines" it returns the number, and
+// only once, although all fields of a hash have that key.
 func insertedValues(rows []*Row) map[string][]string {
-	byColumn := make(map[string][]string)
+	byColumn, isCounted := make(map[string][]string), make(map[string]bool)
 	for _, row := range rows {
 		for _, c := range row.Raw {
-			if row.before == nil {
+			switch {
+			case row.before != nil:
+			case !row.Table.MayBeCache || c.Column != state.FamilyColumn:
 				byColumn[c.Column] = append(byColumn[c.Column], c.Value)
+			case !isCounted[c.Value]:
+				isCounted[c.Value] = true
+				byColumn[c.Column] = append(byColumn[c.Column], lastNumberIn(c.Value))
 			}
 		}
 	}
 	return byColumn
+}
+
+// lastNumberIn returns the last word of a key that is a number, or "".
+func lastNumberIn(key string) (number string) {
+	for _, word := range words(key) {
+		if isNumber(word) {
+			number = word
+		}
+	}
+	return number
 }
 
 func (l *learner) areConsecutive(values []string) bool {

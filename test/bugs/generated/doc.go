@@ -5,7 +5,7 @@
 // entry in Serial.Ignore. The same service with one planted flaw must fail with a property that fits the flaw.
 //
 // The seeds from 100,000 on also vary how a service shows its data: in nested JSON, under ids as
-// keys, or in Redis, with short ids or ids of letters only, and in several forms of responses. They
+// keys, or one in ten in Redis, with short ids or ids of letters only, and in several forms of responses. They
 // have two more flaws, which only put values into the wrong places.
 //
 // Two thirds of those services have a login, with a bearer token or a cookie. The sessions are
