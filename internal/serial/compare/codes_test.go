@@ -150,6 +150,7 @@ func TestCopyInAnotherForm(t *testing.T) {
 		return fmt.Sprintf("%x-%x", sum[:4], sum[4:16])
 	}
 	code := func(draw int) string { return fmt.Sprint(104729 + 111317*draw) }
+	withSlashes := base64.StdEncoding.EncodeToString
 	encode := func(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
 	for name, c := range map[string]struct {
 		draw func(int) string
@@ -160,7 +161,7 @@ func TestCopyInAnotherForm(t *testing.T) {
 		"its beginning":  {id, func(id string) string { return "Order " + strings.ToUpper(id[:8]) }},
 		"without dashes": {id, func(id string) string { return strings.ReplaceAll(id, "-", "") }},
 		"in Base64":      {id, func(id string) string { return encode("Order:" + id) }},
-		"with a slash":   {id, func(id string) string { return base64.StdEncoding.EncodeToString([]byte("??? " + id)) }},
+		"with a slash":   {id, func(id string) string { return withSlashes([]byte("??? " + id)) }},
 		"in a token":     {id, func(id string) string { return "eyJhbGciOiJub25lIn0." + encode(`{"sub":"`+id+`"}`) }},
 	} {
 		run := func(stored, shown int) state.Changes {
