@@ -35,11 +35,11 @@ type Row struct {
 	ids, codes []state.Cell
 	// kind is the same for rows that differ only in their digits, and in the values of nondeterministic columns, and
 	// whose owners do too. So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are of
-	// one. It is empty unless the row has such a column, or a tree.
+	// one. It is empty unless the row has such a column, or stands for a tree.
 	kind string
-	// hasPaths says that some of Masked are cells of elements.
-	hasPaths bool
-	unknown  bool // the model has no rule for one of its cells
+	// comparesElements says that some of Masked are cells of elements.
+	comparesElements bool
+	unknown          bool // the model has no rule for one of its cells
 
 	// These are caches.
 	indexes map[string][]int   // of Raw, by column
@@ -166,14 +166,14 @@ func withoutDigits(c rune) rune {
 
 // apply masks each cell by its rule.
 func (r *Row) apply(rules []*rule, start time.Time) {
-	r.Masked, r.ids, r.codes, r.hasPaths = nil, nil, nil, false
+	r.Masked, r.ids, r.codes, r.comparesElements = nil, nil, nil, false
 	for i, c := range r.Raw {
 		if rules[i].level == leftOut {
 			continue
 		}
 		masked, ids := rules[i].mask(r.value(c), start)
 		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
-		r.hasPaths = r.hasPaths || c.Path != ""
+		r.comparesElements = r.comparesElements || c.Path != ""
 		if rules[i].unlinked || !r.isWritten(c) {
 			continue
 		}
@@ -225,7 +225,7 @@ func (r *Row) Owner() *Row {
 }
 
 // hasElements reports whether any element of the row is compared.
-func (r *Row) hasElements() bool { return r.self != nil && r.self.hasPaths }
+func (r *Row) hasElements() bool { return r.self != nil && r.self.comparesElements }
 
 // whole returns an inserted or deleted row together with its elements, and any other row as it is.
 func (r *Row) whole() *Row {

@@ -14,8 +14,8 @@ import (
 
 // A Tree is a row or an element that has lists. Its cells tell it from others whose own cells are alike.
 type Tree struct {
-	// Cells has those of its elements too, which keep their paths. They are as the run has found them, whatever it has
-	// done to them since, or else as it has inserted them.
+	// Cells has those of its elements too, with the names of their lists as paths. They are as the run has found them,
+	// whatever it has done to them since, or else as it has inserted them.
 	Cells Row
 	// Outer is the tree that holds this one, or nil.
 	Outer *Tree
