@@ -79,7 +79,7 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 // madeOutside is the advice for a world that is the same in each run of one process, but not in another.
 const madeOutside = "Two runs in one process are the same. So look for a value that is made outside of " +
 	"the world and differs each time, such as a random key, the time or a temporary directory, " +
-	"and make it in the world's function."
+	"and make it in the world's function. If the test ranges over a map, give each entry a subtest."
 
 // differenceElsewhere shows the first event in which a world differs between this process and a new one. It tries
 // several, since one may be like this one by chance.

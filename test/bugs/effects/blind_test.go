@@ -277,31 +277,37 @@ func TestStateThatOmitsAServer(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}
-	for expect, showsPoints := range map[string]bool{"": true, `^unchecked write: .* a write to points`: false} {
-		sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
-			db, points := new(database), new(database)
-			serveAs(w, "db", db)
-			serveAs(w, "points", points)
-			points.transactions = append(points.transactions, func(d *data) { d.Stock = 1 })
-			w.Node("api", func(context.Context, *sim.Node) error {
-				return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-					for post("http://points/", "Transaction", "0") != nil {
-						time.Sleep(time.Second)
-					}
-					db.retry(func(d *data) { d.place(r.URL.RawQuery) })
-				}))
-			})
-			state := func(ctx context.Context, c *workload.HTTP) (any, error) {
-				orders, _ := db.state(ctx, c)
-				if !showsPoints {
-					return orders, nil
+	t.Run("shown", func(t *testing.T) { sim.Test(t, orderWithPoints(true)) })
+	t.Run("omitted", func(t *testing.T) {
+		sim.Config{Planted: true, Expect: `^unchecked write: .* a write to points`}.Test(t, orderWithPoints(false))
+	})
+}
+
+// orderWithPoints returns a world in which an order also writes to a second server, which State may show.
+func orderWithPoints(showsPoints bool) func(*sim.World) {
+	return func(w *sim.World) {
+		db, points := new(database), new(database)
+		serveAs(w, "db", db)
+		serveAs(w, "points", points)
+		points.transactions = append(points.transactions, func(d *data) { d.Stock = 1 })
+		w.Node("api", func(context.Context, *sim.Node) error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+				for post("http://points/", "Transaction", "0") != nil {
+					time.Sleep(time.Second)
 				}
-				earned, _ := points.state(ctx, c)
-				return []json.RawMessage{orders.([]byte), earned.([]byte)}, nil
-			}
-			resets := sim.Storm{Kinds: []string{"reset-conns"}} // a kill would leave the request half done
-			workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
-				workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, State: state, Storm: resets})
+				db.retry(func(d *data) { d.place(r.URL.RawQuery) })
+			}))
 		})
+		state := func(ctx context.Context, c *workload.HTTP) (any, error) {
+			orders, _ := db.state(ctx, c)
+			if !showsPoints {
+				return orders, nil
+			}
+			earned, _ := points.state(ctx, c)
+			return []json.RawMessage{orders.([]byte), earned.([]byte)}, nil
+		}
+		resets := sim.Storm{Kinds: []string{"reset-conns"}} // a kill would leave the request half done
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders?$value"}, State: state, Storm: resets})
 	}
 }
