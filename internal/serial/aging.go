@@ -24,7 +24,7 @@ func (s *Spec) deletedEarly(h History) Verdict {
 	v, later := s.judgeReading(h, first), marksIn(s.judgeReading(h, second).Findings)
 	v.Findings = s.withoutLateCleanup(h, v.Findings)
 	// A row that was there at first has only expired while the world recovered from something else.
-	if h.Earliest != nil {
+	if h.Earliest != nil && lacksRows(v.Findings) {
 		atFirst := marksIn(s.judgeReading(h, Reading{Stage: AfterSteps, Changes: h.Earliest}).Findings)
 		v.Findings = withoutMarks(v.Findings, func(m mark) bool { return m.missing && !slices.Contains(atFirst, m) })
 	}
@@ -35,6 +35,10 @@ func (s *Spec) deletedEarly(h History) Verdict {
 	}
 	v.Findings = s.withoutExpired(h, v.Findings)
 	return v
+}
+
+func lacksRows(findings []Finding) bool {
+	return slices.ContainsFunc(marksIn(findings), func(m mark) bool { return m.missing })
 }
 
 // withoutAging leaves out the changes to earlier rows that time also brings without any request, as
@@ -74,10 +78,7 @@ func (s *Spec) withoutLateCleanup(h History, findings []Finding) []Finding {
 // as late as the world was. A world waits for the work that a fault has held up, so a cleanup job
 // may delete a row before any reading has seen it.
 func (s *Spec) withoutExpired(h History, findings []Finding) []Finding {
-	if h.Earliest == nil {
-		return findings
-	}
-	if !slices.ContainsFunc(marksIn(findings), func(m mark) bool { return m.missing }) {
+	if h.Earliest == nil || !lacksRows(findings) {
 		return findings
 	}
 	second := h.Readings[1]

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,7 @@ type Spec struct {
 	// These are caches.
 	references map[string]*Reference // by the keys of their scripts
 	models     map[string]*compare.Model
+	responses  compare.Recent[string, state.Changes]
 	profiled   *profile
 
 	missing []Script // for the current question
@@ -77,17 +79,30 @@ func (s *Spec) lookFor(script Script) {
 
 // reference returns the result of a script, or an empty one if it is missing.
 func (s *Spec) reference(script Script) *Reference {
-	s.need(script)
-	if r := s.references[s.complete(script).Key()]; r != nil {
+	key := s.complete(script).Key()
+	if s.references[key] == nil || s.IsPair() { // a pair may also need its listing
+		s.need(script)
+	}
+	if r := s.references[key]; r != nil {
 		return r
 	}
 	return &Reference{Responses: make([]Response, len(script.Steps)+len(script.Later))}
 }
 
-// withResponses returns some changes with a table for the responses to each route among some calls. Each row names its
-// caller, so that no two clients can exchange their responses.
+// withResponses adds the responses to some calls to some changes. Equal responses get the same tables, so that a model
+// compares them only once.
 func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) state.Changes {
-	all := slices.Clip(data)
+	key := fmt.Append(nil, began.UnixNano())
+	for _, c := range calls {
+		key = fmt.Appendln(key, "", c.Action, int(c.Use), c.Outcome == Accepted, c.Done.UnixNano(), len(c.Body), c.Body)
+	}
+	tables := s.responses.Get(string(key), func() state.Changes { return s.responseTables(began, calls) })
+	return append(slices.Clip(data), tables...)
+}
+
+// responseTables returns a table for the responses to each route among some calls. Each row names its caller, so that
+// no two clients can exchange their responses.
+func (s *Spec) responseTables(began time.Time, calls []Call) (all state.Changes) {
 	for _, c := range calls {
 		row := state.Row{}.With(callerColumn, s.caller(c.Input))
 		if c.Outcome == Accepted {
@@ -96,7 +111,7 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 			row = row.With(outcomeColumn, "refused")
 		}
 		table := s.responseTable(c.Action)
-		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Origin == state.Response && d.Name == table.Name })
+		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Name == table.Name })
 		if i < 0 {
 			i = len(all)
 			all = append(all, &state.Delta{Table: table, Began: began})

@@ -39,8 +39,8 @@ const pathColumn = "(path)"
 // learnKeys finds the names that are data, and returns the groups with those names as values.
 func (m *Model) learnKeys(groups []Group) []Group {
 	const maxDepth = 4 // of names that are data within others
-	m.keys, m.keyed = make(keyedNames), make(map[[2]*state.Delta]*state.Delta)
-	m.families = make(map[*state.Delta][]*state.Delta)
+	m.keys = make(keyedNames)
+	m.keyed, m.families = new(Recent[[2]*state.Delta, *state.Delta]), new(Recent[*state.Delta, []*state.Delta])
 	for range maxDepth {
 		found := m.findKeys(groups)
 		if maps.EqualFunc(found, m.keys, maps.Equal) {
@@ -159,18 +159,8 @@ func (m *Model) WithKeys(run state.Changes) (all state.Changes) {
 
 // allByFamily applies byFamily to each delta of a run. Like addKeyed, it returns the same deltas each time.
 func (m *Model) allByFamily(run state.Changes) (all state.Changes) {
-	if len(m.families) >= 4*maxKept {
-		clear(m.families)
-	}
 	for _, d := range run {
-		tables, isKnown := m.families[d]
-		if !isKnown {
-			tables = byFamily(d, m.keys.isKey)
-		}
-		if d.MayBeCache {
-			m.families[d] = tables
-		}
-		all = append(all, tables...)
+		all = append(all, m.families.Get(d, func() []*state.Delta { return byFamily(d, m.keys.isKey) })...)
 	}
 	return all
 }
@@ -178,23 +168,15 @@ func (m *Model) allByFamily(run state.Changes) (all state.Changes) {
 // addKeyed returns the rows of a table that has its keys already, which may be nil, together with those of a delta. It
 // returns the same delta each time, so that its rows are masked only once.
 func (m *Model) addKeyed(table, d *state.Delta) *state.Delta {
-	parts := [2]*state.Delta{table, d}
-	if sum := m.keyed[parts]; sum != nil {
-		return sum
-	}
-	sum := withKeys(d, m.keys.isKey)
-	if table != nil {
+	return m.keyed.Get([2]*state.Delta{table, d}, func() *state.Delta {
+		own := withKeys(d, m.keys.isKey)
+		if table == nil {
+			return own
+		}
 		both := *table
-		both.Changes, both.Rows = slices.Concat(table.Changes, sum.Changes), slices.Concat(table.Rows, sum.Rows)
-		sum = &both
-	}
-	if len(m.keyed) == 4*maxKept {
-		clear(m.keyed)
-	}
-	if !isFleeting(d) {
-		m.keyed[parts] = sum
-	}
-	return sum
+		both.Changes, both.Rows = slices.Concat(table.Changes, own.Changes), slices.Concat(table.Rows, own.Rows)
+		return &both
+	})
 }
 
 // RowWithKeys is like [Model.WithKeys] for one row of a table.

@@ -112,13 +112,13 @@ func Learn(o Options, groups []Group) *Model {
 	l.addSeededIDs()
 	l.learnColumns()
 	l.learnCells()
-	m.memo = newMemo()
+	m.memo = new(memo)
 	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks} {
 		for _, g := range groups {
 			learn(g)
 		}
 	}
-	m.memo = newMemo() // some ids are no longer followed
+	m.memo = new(memo) // some ids are no longer followed
 	m.learnCopies(groups)
 	return m
 }

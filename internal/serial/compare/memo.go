@@ -7,89 +7,77 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
+// Recent keeps the values that were asked for most recently. Its zero value is ready to use.
+type Recent[K comparable, V any] struct{ young, old map[K]V }
+
+// generation is how many values a [Recent] takes before it forgets those that were not asked for again.
+const generation = 400
+
+// Get calls compute unless it has the value for a key.
+func (r *Recent[K, V]) Get(key K, compute func() V) V {
+	value, isKept := r.young[key]
+	if isKept {
+		return value
+	}
+	if value, isKept = r.old[key]; !isKept {
+		value = compute()
+	}
+	if r.young == nil || len(r.young) == generation {
+		r.old, r.young = r.young, make(map[K]V)
+	}
+	r.young[key] = value
+	return value
+}
+
 // A memo keeps what a model has found out about the latest deltas. A world is compared with each of its references
 // whenever it reads its data, and most readings are like the one before. A nil memo keeps nothing, as is needed while
 // the rules still change.
 type memo struct {
-	rows    map[*state.Delta]rows
-	numbers map[*state.Delta]uint64
+	rows Recent[*state.Delta, rows]
+	// A delta that was forgotten gets a new number, so no two ever share one.
+	numbers    Recent[*state.Delta, uint64]
+	lastNumber uint64
 	// These go by the numbers of their deltas.
-	diffs  map[string][]Difference
-	splits map[string]state.Changes
+	diffs  Recent[string, []Difference]
+	splits Recent[string, state.Changes]
 }
-
-// maxKept limits each map of a memo.
-const maxKept = 500
-
-func newMemo() *memo {
-	return &memo{
-		rows: make(map[*state.Delta]rows), numbers: make(map[*state.Delta]uint64),
-		diffs: make(map[string][]Difference), splits: make(map[string]state.Changes),
-	}
-}
-
-// isFleeting reports whether a delta is made anew for each comparison.
-func isFleeting(d *state.Delta) bool { return d.Origin == state.Response }
 
 // rowsOf calls mask unless it has the rows of a delta.
 func (m *memo) rowsOf(d *state.Delta, mask func(*state.Delta) rows) rows {
-	if m == nil || isFleeting(d) || isEmpty(d) {
+	if m == nil || isEmpty(d) {
 		return mask(d)
 	}
-	r, isKept := m.rows[d]
-	if !isKept {
-		if len(m.rows) == maxKept {
-			clear(m.rows)
-		}
-		r = mask(d)
-		m.rows[d] = r
-	}
-	return r
+	return m.rows.Get(d, func() rows { return mask(d) })
 }
 
-// keyOf returns a text for some runs. It reports false if nothing about them should be kept.
-func (m *memo) keyOf(runs ...state.Changes) (_ string, ok bool) {
-	if m == nil || slices.ContainsFunc(slices.Concat(runs...), isFleeting) {
-		return "", false
-	}
-	if len(m.diffs) >= maxKept || len(m.splits) >= maxKept {
-		*m = *newMemo()
+// keyOf returns a text for some runs.
+func (m *memo) keyOf(runs ...state.Changes) string {
+	next := func() uint64 {
+		m.lastNumber++
+		return m.lastNumber
 	}
 	var key []byte
 	for _, run := range runs {
 		for _, d := range run {
-			if m.numbers[d] == 0 {
-				m.numbers[d] = uint64(len(m.numbers) + 1)
-			}
-			key = binary.AppendUvarint(key, m.numbers[d])
+			key = binary.AppendUvarint(key, m.numbers.Get(d, next))
 		}
 		key = append(key, 0)
 	}
-	return string(key), true
+	return string(key)
 }
 
 // diffOf calls diff unless it has the differences between two runs. It returns a new list.
 func (m *memo) diffOf(got, want state.Changes, diff func(got, want state.Changes) []Difference) []Difference {
-	if key, ok := m.keyOf(got, want); ok {
-		if all, isKept := m.diffs[key]; isKept {
-			return slices.Clone(all)
-		}
+	if m == nil {
+		return diff(got, want)
 	}
-	all := diff(got, want)
-	if key, ok := m.keyOf(got, want); ok { // the deltas may have new numbers by now
-		m.diffs[key] = slices.Clone(all)
-	}
-	return all
+	return slices.Clone(m.diffs.Get(m.keyOf(got, want), func() []Difference { return diff(got, want) }))
 }
 
 // splitOf is like [state.Changes.Split].
 func (m *memo) splitOf(run state.Changes) state.Changes {
-	key, ok := m.keyOf(run)
-	if !ok {
+	if m == nil {
 		return run.Split()
 	}
-	if m.splits[key] == nil {
-		m.splits[key] = run.Split()
-	}
-	return m.splits[key]
+	return m.splits.Get(m.keyOf(run), run.Split)
 }

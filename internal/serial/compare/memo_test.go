@@ -8,7 +8,7 @@ import (
 )
 
 func TestMemoComparesTwoRunsOnce(t *testing.T) {
-	m, calls := newMemo(), 0
+	m, calls := new(memo), 0
 	diff := func(_, _ state.Changes) []Difference {
 		calls++
 		return []Difference{{}}
@@ -26,12 +26,30 @@ func TestMemoComparesTwoRunsOnce(t *testing.T) {
 func TestVerdictsStayRightWhenTheMemoIsFull(t *testing.T) {
 	order := func(lines int) string { return fmt.Sprintf(`{"t": [{"id": 1, "lines": [%d]}]}`, lines) }
 	m, wanted := learnFrom(order(0)), inRun(0, order(0))
-	for n := range 3 * maxKept {
+	for n := range 3 * generation {
 		if all := m.Diff(inRun(0, order(n%2)), wanted); len(all) != n%2 {
 			t.Fatalf("comparison %d has %d differences", n, len(all))
 		}
 	}
-	if size := max(len(m.memo.rows), len(m.memo.diffs), len(m.memo.splits)); size > maxKept {
-		t.Errorf("the memo has %d entries", size)
+}
+
+func TestRecentForgetsOnlyWhatIsNotAskedFor(t *testing.T) {
+	var squares Recent[int, int]
+	computed := make(map[int]int)
+	get := func(n int) {
+		square := func() int {
+			computed[n]++
+			return n * n
+		}
+		if got := squares.Get(n, square); got != n*n {
+			t.Fatalf("the value for %d is %d", n, got)
+		}
+	}
+	for n := range 3 * generation {
+		get(n)
+		get(0)
+	}
+	if get(1); computed[0] != 1 || computed[1] != 2 {
+		t.Errorf("the frequent value was computed %d times, and the rare one %d times", computed[0], computed[1])
 	}
 }

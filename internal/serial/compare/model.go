@@ -36,17 +36,16 @@ type Model struct {
 	anyOrder   map[string]bool        // the lists that the same requests leave in different orders
 
 	memo *memo
-	// keyed has the latest results of addKeyed.
-	keyed map[[2]*state.Delta]*state.Delta
-	// families has the latest results of byFamily.
-	families map[*state.Delta][]*state.Delta
+	// These have the results of addKeyed and byFamily, which depend on the keys alone.
+	keyed    *Recent[[2]*state.Delta, *state.Delta]
+	families *Recent[*state.Delta, []*state.Delta]
 }
 
 // WithIgnore returns a model that ignores other entries.
 func (m *Model) WithIgnore(entries Ignore) *Model {
 	other := *m
 	other.Ignore = entries
-	other.memo = newMemo()
+	other.memo = new(memo)
 	return &other
 }
 
