@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"slices"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -16,8 +17,6 @@ import (
 const (
 	// censusWorlds is how many worlds a census counts.
 	censusWorlds = 64
-	// A comparison ends if none of the first quietWorlds has more values than it had.
-	quietWorlds = 16
 	// significance is the most often that an edit may look like growth by chance, if it redraws all worlds.
 	significance = 0.001
 )
@@ -60,15 +59,11 @@ func (c *census) count(world int) (values int, ok bool) {
 	return values, true
 }
 
-// TakeCensus returns how many values the check of a known failure names in each world of the
-// census. Given an earlier census, it goes only as far as that can show growth. The counts are nil
-// if it is cut short. It also returns a failing run for each check that it has gone past.
-func TakeCensus(p pool.Pool, known *results.Failure, earlier []int) (counts []int, met []*pool.Outcome) {
+// TakeCensus returns how many values the check of a known failure names in each world of the census. The counts are
+// nil if it is cut short. It also returns a failing run for each check that it has gone past.
+func TakeCensus(p pool.Pool, known *results.Failure) (counts []int, met []*pool.Outcome) {
 	c := census{pool: p, known: known}
 	for world := range censusWorlds {
-		if earlier != nil && world == quietWorlds && ChangeOf(earlier, counts).More == 0 {
-			break
-		}
 		n, ok := c.count(world)
 		if !ok {
 			return nil, c.seen
@@ -84,6 +79,8 @@ type Change struct {
 	More, Fewer int
 	// Example is the world that has gained the most.
 	Example int
+	// wouldLose says that drawing all worlds anew would almost surely have left one with fewer values.
+	wouldLose bool
 }
 
 // ChangeOf compares the worlds that two censuses share.
@@ -100,12 +97,26 @@ func ChangeOf(was, now []int) (c Change) {
 			c.Example = world
 		}
 	}
+	c.wouldLose = chanceOfNoLoss(was) <= significance
 	return c
 }
 
-// IsGrowth reports whether so many worlds have gained values that chance does not explain it. This is the sign test:
-// without a second bug, a world that differs is as likely to have lost values as to have gained some.
+// chanceOfNoLoss returns how likely it is that no world has fewer values, if each draws one of the counts at random.
+func chanceOfNoLoss(counts []int) float64 {
+	chance, sorted := 1.0, slices.Sorted(slices.Values(counts))
+	for _, count := range counts {
+		smaller, _ := slices.BinarySearch(sorted, count)
+		chance *= 1 - float64(smaller)/float64(len(counts))
+	}
+	return chance
+}
+
+// IsGrowth reports whether worlds have gained values in a way that chance does not explain.
 func (c Change) IsGrowth() bool {
+	if c.wouldLose && c.Fewer == 0 { // the known bug strikes as it did, so any gain is new
+		return c.More > 0
+	}
+	// This is the sign test. Without a second bug, a world is as likely to have lost values as to have gained some.
 	differing := c.More + c.Fewer
 	chance, exactly := 0.0, math.Pow(0.5, float64(differing))
 	for fewer := range c.Fewer + 1 {

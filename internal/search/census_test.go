@@ -26,7 +26,7 @@ func losing(runs *int, count func(seed uint64) int) pool.Serial {
 func TestCensusCountsTheValuesOfOneCheck(t *testing.T) {
 	runs := 0
 	worlds := losing(&runs, func(seed uint64) int { return int(seed % 3) })
-	counts, met := TakeCensus(worlds, failing("lost"), nil)
+	counts, met := TakeCensus(worlds, failing("lost"))
 	if len(met) != 2 || met[0].Failure.Message != "late again" {
 		t.Errorf("it has met %d checks; want the unrelated one, and its own", len(met))
 	}
@@ -36,17 +36,14 @@ func TestCensusCountsTheValuesOfOneCheck(t *testing.T) {
 	if want := censusWorlds + 2; runs != want {
 		t.Errorf("it took %d runs; want %d, which is one more for each check", runs, want)
 	}
-	if again, _ := TakeCensus(worlds, failing("lost"), counts); !slices.Equal(again, counts[:quietWorlds]) {
-		t.Errorf("the same worlds are counted again as %v", again)
-	}
 	grown := losing(&runs, func(seed uint64) int { return int(seed%3 + seed%2 + seed/63*5) })
-	later, _ := TakeCensus(grown, failing("lost"), counts)
+	later, _ := TakeCensus(grown, failing("lost"))
 	change := ChangeOf(counts, later)
-	if want := (Change{More: 33, Example: 62}); change != want {
+	if want := (Change{More: 33, Example: 62, wouldLose: true}); change != want {
 		t.Errorf("the change is %+v; want %+v", change, want)
 	}
 	stopped := pool.Serial(func(pool.Task) *pool.Outcome { return nil })
-	if counts, _ := TakeCensus(stopped, failing("lost"), nil); counts != nil {
+	if counts, _ := TakeCensus(stopped, failing("lost")); counts != nil {
 		t.Errorf("a stopped pool gives %v", counts)
 	}
 }
@@ -78,11 +75,34 @@ func TestGrowthIsWhatChanceDoesNotExplain(t *testing.T) {
 	}
 }
 
+func TestOneGainIsGrowthIfTheKnownBugStrikesAsItDid(t *testing.T) {
+	varied, rare := slices.Repeat([]int{0, 1, 2, 3}, censusWorlds/4), make([]int, censusWorlds)
+	rare[9] = 1
+	for name, c := range map[string]struct {
+		was   []int
+		gains map[int]int // by world
+		want  bool
+	}{
+		"no change":                   {varied, nil, false},
+		"one gain":                    {varied, map[int]int{60: 1}, true},
+		"two gains beside a loss":     {varied, map[int]int{3: -1, 4: 1, 5: 1}, false},
+		"a rare bug in another world": {rare, map[int]int{60: 1}, false},
+	} {
+		now := slices.Clone(c.was)
+		for world, gain := range c.gains {
+			now[world] += gain
+		}
+		if ChangeOf(c.was, now).IsGrowth() != c.want {
+			t.Errorf("%s is growth: %t", name, !c.want)
+		}
+	}
+}
+
 func TestCensusCountsAFailureWithoutValuesOnce(t *testing.T) {
 	worlds := pool.Serial(func(t pool.Task) *pool.Outcome {
 		return worldsThat(func([]string) []string { return slices.Repeat([]string{"lost"}, int(t.Seed%3)) })(t)
 	})
-	if counts, _ := TakeCensus(worlds, failing("lost"), nil); !slices.Equal(counts[:3], []int{1, 1, 0}) {
+	if counts, _ := TakeCensus(worlds, failing("lost")); !slices.Equal(counts[:3], []int{1, 1, 0}) {
 		t.Errorf("the census is %v", counts)
 	}
 }

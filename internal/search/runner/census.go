@@ -28,12 +28,12 @@ func (c *census) Worlds(pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		c.counts = make(map[string][]int)
 		for _, file := range c.baseline.Files() {
-			earlier := c.limitOf(file).Census
-			if isDue := c.UpdatesBaseline() && c.faultlessLike(file) == file; earlier == nil && !isDue {
+			isDue := c.UpdatesBaseline() && c.faultlessLike(file) == file
+			if c.limitOf(file).Census == nil && !isDue {
 				continue
 			}
 			var met []*pool.Outcome
-			c.counts[file], met = search.TakeCensus(pool.Serial(c.runAsItIs), failureOf(file), earlier)
+			c.counts[file], met = search.TakeCensus(pool.Serial(c.runAsItIs), failureOf(file))
 			for _, o := range slices.DeleteFunc(met, c.isOfKnownCheck) {
 				if !o.SpoilsProcess() {
 					o = c.host.Run(pool.Task{Case: o.Case})
