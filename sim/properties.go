@@ -42,7 +42,6 @@ func newProblem(wrong trace.Wrong, values []string) error {
 //
 // A failure is of that kind if its property has the name, or if the first line of its message contains
 // the name. The name may also be the beginning of a report's first line, "property: first words".
-// Reports reword some of Terrella's own messages, so copy at least three words if you quote one of those.
 // The name "stuck work" stands for each [World.Eventually] that fails while a goroutine of a node hangs.
 // The reason is for readers, such as the address of a bug report.
 //

@@ -201,8 +201,11 @@ func (s *Spec) isHarmlessWithoutEffect(t *trial) bool {
 		return true // it is there for its response, as a login is
 	}
 	without, with := t.scripts()
-	model := compare.Learn(compare.Options{Start: s.options.Start, Names: s.options.Names}, slices.Concat(
-		s.groupsOf(without.variations(2), AfterMinutes), s.groupsOf(with.variations(2), AfterMinutes)))
+	var groups []compare.Group
+	for _, same := range [][]Script{without.variations(2), with.variations(2)} {
+		groups = append(groups, s.groupsOf(same, s.twinsOf(same), AfterMinutes)...)
+	}
+	model := compare.Learn(compare.Options{Start: s.options.Start, Names: s.options.Names}, groups)
 	ignored := effectsOf(model, s.reference(with).Changes[AfterMinutes], s.reference(without).Changes[AfterMinutes])
 	return ignored != nil // the test has said that they don't matter
 }

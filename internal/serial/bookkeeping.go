@@ -18,8 +18,10 @@ import (
 
 // compare returns how a run differs from a reference, apart from the attempts that job queues have recorded.
 func (j *judge) compare(got, want state.Changes) []compare.Difference {
-	all, _ := j.compareAttempts(got, want)
-	return all
+	if all, _ := j.compareAttempts(got, want); all != nil {
+		return all
+	}
+	return j.oldOrders(got, want)
 }
 
 // compareAttempts is like [judge.compare], but also returns the columns that it has left out.
@@ -56,14 +58,29 @@ func (j *judge) recordsAttempts(d compare.Difference) bool {
 	case d.Later > 0: // the pause before an attempt grows with the time that has passed
 		return d.Later <= 2*j.elapsed()
 	case d.IsOfElement(): // as in a list of errors
-		return d.Want == nil && !d.Repeats
+		return d.Want == nil && !d.Repeats && !j.hasAmount(d.Got)
 	case d.Columns == nil, !onlyAdds(d):
 		return false
 	}
 	return !slices.ContainsFunc(d.Columns, func(column string) bool {
 		by := change(d, column)
-		return by != nil && by.Cmp(big.NewRat(int64(j.maxAttempts(d.Got.Seen(column))), 1)) > 0
+		return by != nil && j.exceedsAttempts(by, d.Got.Seen(column))
 	})
+}
+
+// hasAmount reports whether a row has a number that is no time, and is too large to count attempts.
+func (j *judge) hasAmount(row *compare.Row) bool {
+	return slices.ContainsFunc(row.Masked, func(c state.Cell) bool {
+		n := row.Number(c.Column)
+		if n == nil || compare.Times(c.Value, j.options.Start) != nil {
+			return false
+		}
+		return j.exceedsAttempts(n.Abs(n), row.Seen(c.Column))
+	})
+}
+
+func (j *judge) exceedsAttempts(n *big.Rat, until time.Time) bool {
+	return n.Cmp(big.NewRat(int64(j.maxAttempts(until)), 1)) > 0
 }
 
 // elapsed returns how long the world had lasted at its latest reading.

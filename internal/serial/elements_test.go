@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -40,6 +41,23 @@ var showingCart = pick.responding(func(s *shop) Response {
 
 func cartResponse(items ...string) Response { return successWith(listWith(items...)) }
 
+// playlist moves its last song to the top.
+var playlist = programOf(writing("play", "songs: id=top name=c"), get("GET /songs", func(s *shop) string {
+	if s.has("songs: ") {
+		return `names=["c","a","b"]`
+	}
+	return `names=["a","b","c"]`
+}))
+
+// dispatch chooses one of two couriers for an order, and asks a function for the one of its tour.
+func dispatch(courier func(s *shop, chosen string) string) program {
+	return programOf(post("buy", func(s *shop, _ string) Response {
+		chosen := s.draw("ann", "bob")
+		s.add("orders: by="+chosen, "tours: by="+courier(s, chosen))
+		return success200
+	}))
+}
+
 var twoPicks = []plan.Step{{Request: "pick"}, {Request: "pick", Start: plan.Overtaking, OtherValue: true}}
 
 var elementRows = []verdictRow{{
@@ -67,6 +85,51 @@ var elementRows = []verdictRow{{
 	program: programOf(buyWithQueue), steps: alone("buy"), responses: got(success200),
 	end:   data{stock(10), paidOrder, receipt, `jobs: id=value-1 state=done attempts=2 errors=[{"text":"timeout"}]`},
 	warns: "jobs.errors.text",
+}, {
+	name:    "the list of a job's errors may have counts and Unix times",
+	program: programOf(buyWithQueue), steps: alone("buy"), responses: got(success200),
+	end: data{stock(10), paidOrder, receipt,
+		fmt.Sprintf(`jobs: id=value-1 state=done attempts=2 errors=[{"attempt":1,"at":%d}]`, epoch.Unix())},
+	warns: "jobs.errors.attempt",
+}, {
+	name:    "a new list of amounts is no list of errors",
+	program: programOf(buyWithQueue), steps: alone("buy"), responses: got(success200),
+	end:    data{stock(10), paidOrder, receipt, `jobs: id=value-1 state=done attempts=2 refunds=[4900]`},
+	want:   []found{{results.NoSerialOrder, plan.SawAccepted, "jobs.attempts jobs.refunds"}},
+	ignore: []string{"jobs.attempts", "jobs.refunds"},
+}, {
+	name:    "a GET request that keeps the old order of a list is stale",
+	program: playlist, steps: alone("play"), responses: got(success200),
+	end:  data{stock(10), "songs: id=top name=c", `GET /songs: names=["a","b","c"]`},
+	want: []found{{results.StaleRead, plan.SawAccepted, "GET /songs.names"}},
+}, {
+	name:    "a list may have an order that is neither the old nor the new one",
+	program: playlist, steps: alone("play"), responses: got(success200),
+	end: data{stock(10), "songs: id=top name=c", `GET /songs: names=["c","b","a"]`},
+}, {
+	name: "a list may keep its old order if that is the order of a map",
+	program: programOf(playlist.routes[0], get("GET /songs", func(s *shop) string {
+		if s.script.Twin.Schedule == 9 { // only the twins before an alarm show it
+			return `names=["b","a","c"]`
+		}
+		return playlist.routes[1].view(s)
+	})),
+	steps: alone("play"), responses: got(success200),
+	end: data{stock(10), "songs: id=top name=c", `GET /songs: names=["a","b","c"]`},
+}, {
+	name:    "a choice between two words stays where all references copy it",
+	program: dispatch(func(_ *shop, chosen string) string { return chosen }),
+	steps:   alone("buy"), responses: got(success200), end: data{stock(10), "orders: by=ann", "tours: by=bob"},
+	want: []found{{results.NoSerialOrder, plan.SawAccepted, "tours.by"}},
+}, {
+	name: "two choices may agree by chance in the usual references",
+	program: dispatch(func(s *shop, chosen string) string {
+		if s.script.Twin.Salt == 8 {
+			return "bob"
+		}
+		return chosen
+	}),
+	steps: alone("buy"), responses: got(success200), end: data{stock(10), "orders: by=ann", "tours: by=bob"},
 }, {
 	name: "a job may not repeat an element along with its attempt",
 	program: programOf(buyWithQueue.also(func(s *shop, value string) {

@@ -16,7 +16,7 @@ import (
 // This file has the reasons for which a reading may pass, although no serial order at the usual
 // pace explains it. Others have files of their own: an error with the status 200 (responses.go), the
 // attempts of a job queue (bookkeeping.go), leases and caches (leases.go), the order of a map
-// (varying.go), and age (aging.go).
+// (lists.go), and age (aging.go).
 // For each exemption, there is a similar bug that must still fail, in package test/bugs/effects or
 // in aging_test.go.
 

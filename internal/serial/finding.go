@@ -199,6 +199,8 @@ func describe(d compare.Difference, reference string) string {
 		return fmt.Sprintf("a %s says that it is accepted, but it is refused in %s", table, reference)
 	case d.Unchanged:
 		return fmt.Sprintf("%s%s has kept its old value, but gets a new one in %s", cell, row, reference)
+	case d.Reordered && d.Table().Origin == state.Read:
+		return fmt.Sprintf("%s has its elements in their old order, unlike in %s", list, reference)
 	case d.Reordered:
 		return fmt.Sprintf("%s has its elements in another order than in %s", list, reference)
 	case d.Moved:
@@ -213,6 +215,9 @@ func describe(d compare.Difference, reference string) string {
 	case l != nil && l.Shared:
 		value := source.Shorten(shown(d.Got.Raw, column), maxValueLen, 0)
 		return fmt.Sprintf("%s is %s in several rows, but each has its own in %s", cell, value, reference)
+	case l != nil && l.CopyOf != "":
+		return fmt.Sprintf("%s%s does not match %s, although it does in %s",
+			cell, row, nameIn(l.Want.Table.Name, l.CopyOf), reference)
 	case l != nil && l.Got != nil && l.Want != nil && l.Got.Same(l.Want):
 		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.FullName(), reference)
 	case l != nil:

@@ -156,27 +156,48 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 		first, key = AfterMinutes, nil
 	}
 	key = append(key, s.options.Ignore...)
-	all := slices.Concat(scripts...)
-	for _, script := range all {
+	for _, script := range slices.Concat(scripts...) {
 		key = append(key, script.Key())
 	}
 	if m := s.models[strings.Join(key, "\n")]; m != nil {
 		return m
 	}
-	for _, same := range scripts {
-		all = append(all, s.twinsOf(same)...)
+	m := s.learnWithTwins(scripts, first, s.twinsOf)
+	if m.HasOpenChoices() {
+		m = s.learnWithTwins(scripts, first, s.twinsForChoices)
 	}
-	s.need(all...)
-	if s.missing != nil {
+	if s.missing == nil {
+		s.models[strings.Join(key, "\n")] = m
+	}
+	return m
+}
+
+// learnWithTwins returns an empty model if a reference is missing.
+func (s *Spec) learnWithTwins(scripts [][]Script, first Stage, twinsOf func([]Script) []Script) *compare.Model {
+	all := slices.Concat(scripts...)
+	for _, same := range scripts {
+		all = append(all, twinsOf(same)...)
+	}
+	if s.need(all...); s.missing != nil {
 		return compare.Learn(s.options, nil)
 	}
 	var groups []compare.Group
 	for _, same := range scripts {
-		groups = append(groups, s.groupsOf(same, first)...)
+		groups = append(groups, s.groupsOf(same, twinsOf(same), first)...)
 	}
-	m := compare.Learn(s.options, groups)
-	s.models[strings.Join(key, "\n")] = m
-	return m
+	return compare.Learn(s.options, groups)
+}
+
+// twinsForChoices is twinsOf with enough random draws to show where a choice among a few words is copied.
+func (s *Spec) twinsForChoices(same []Script) []Script {
+	twins := s.twinsOf(same)
+	if inputsOf(same[0].Steps) == nil {
+		return twins
+	}
+	for salt := 2; len(same)+len(twins) < compare.RunsForChoices; salt++ {
+		twins = append(twins, same[0].twin(Twin{Salt: salt}))
+	}
+	return twins
 }
 
 // twinsOf returns the experiments that tell why the variations of a script differ. An existing test runs anew only
@@ -188,8 +209,8 @@ func (s *Spec) twinsOf(same []Script) []Script {
 	return same[0].twins()
 }
 
-// groupsOf returns the readings of a script's variations that should agree, from some stage on.
-func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
+// groupsOf returns the readings of a script's variations and twins that should agree, from some stage on.
+func (s *Spec) groupsOf(same, twins []Script, first Stage) (groups []compare.Group) {
 	steps := slices.Concat(same[0].Steps, same[0].Later)
 	hasJobs := Skipped(steps) > 0
 	for stage := first; stage < stages; stage++ {
@@ -199,7 +220,7 @@ func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 		for _, script := range same {
 			g.Runs = append(g.Runs, s.result(script, stage))
 		}
-		for _, script := range s.twinsOf(same) {
+		for _, script := range twins {
 			if script.Twin.Anew {
 				g.Anew = s.result(script, stage)
 			} else {

@@ -144,36 +144,6 @@ func (e experiment) accumulates() bool {
 	return true
 }
 
-// shuffling returns an order from which a reading differs only in the order of some lists, if that also varies without
-// faults. Otherwise it returns nil.
-func (j *judge) shuffling(got state.Changes, diff comparison) *order {
-	if j.effort == quick {
-		return nil
-	}
-	for _, o := range j.allowed {
-		all := diff(got, o)
-		isOther := func(d compare.Difference) bool { return !d.Reordered }
-		isKept := func(d compare.Difference) bool { return j.keepsOrder(o.usual().script, d) }
-		if !slices.ContainsFunc(all, isOther) && !slices.ContainsFunc(all, isKept) {
-			return &o
-		}
-	}
-	return nil
-}
-
-// keepsOrder reports whether the list of a difference has one order in many twins of a script.
-func (j *judge) keepsOrder(script Script, d compare.Difference) bool {
-	const twins = 32 // a map of two entries keeps its order in seven of eight runs
-	isShuffled := func(other compare.Difference) bool { return other.Reordered && meet(d, other) }
-	for n := 1; n <= twins && j.missing == nil; n++ {
-		twin := j.reference(script.twin(Twin{Salt: n, Schedule: n}))
-		if slices.ContainsFunc(j.model.Diff(twin.Changes[j.stage], j.reference(script).Changes[j.stage]), isShuffled) {
-			return false
-		}
-	}
-	return true
-}
-
 // varyingPlaces returns a finding for each of some places that a race changes, or whose cause is unknown.
 func (j *judge) varyingPlaces(places []compare.Place) (races []Finding, unchecked []blindSpot) {
 	for _, p := range places {

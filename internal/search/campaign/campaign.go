@@ -128,7 +128,7 @@ type target struct {
 	swept   uint64 // worlds of these
 
 	branchDiffered atomic.Bool // in any worker, so that none takes snapshots any more
-	// the worlds that have passed only from a snapshot, with no more than their cases and numbers
+	// unconfirmed has the cases and numbers of the worlds that have passed only from a snapshot.
 	unconfirmed []*world
 
 	accepted results.AcceptedCounts

@@ -92,6 +92,7 @@ func missingCopies(got, want view) (missing []reference) {
 		owner := r.to.text()
 		isOwners := func(code string) bool { return isAt[[2]string{owner, code}] }
 		if !slices.ContainsFunc(codes[r.from.text()], isOwners) {
+			r.isCopy = true
 			missing = append(missing, r)
 		}
 	}
@@ -110,14 +111,23 @@ func (m *Model) diffCodes(got, want view) []Difference {
 // A copying is what the references have shown of one route.
 type copying struct {
 	codes map[string]bool
+	// runs is the most that have had the copy within one group.
+	runs int
 	// isRandom says that a twin has had another code. IsBroken says that some run has lacked the copy.
 	isRandom, isBroken bool
 }
+
+// RunsForChoices is how many runs of a group show that a choice between two words is copied. Two separate choices agree
+// in so many of them once in 16,000 tests.
+const RunsForChoices = 14
 
 // mayBeChance reports whether the copies could be a coincidence. Two random words out of a few may
 // well be equal in some runs, but hardly with three different values.
 func (c *copying) mayBeChance() bool {
 	const enough = 3
+	if len(c.codes) > 1 && c.runs >= RunsForChoices {
+		return false
+	}
 	isOneOfMany := func(code string) bool { return len(code) > 2 && strings.ContainsFunc(code, unicode.IsDigit) }
 	return len(c.codes) < enough && !slices.ContainsFunc(slices.Collect(maps.Keys(c.codes)), isOneOfMany)
 }
@@ -137,6 +147,7 @@ func (m *Model) learnCopies(groups []Group) {
 		if len(inFirst) == 0 {
 			continue
 		}
+		runs := make(map[route]int)
 		for i, run := range g.all() {
 			other := m.view(run, run)
 			if diffRows(other, first) != nil { // some work is not done yet
@@ -145,18 +156,31 @@ func (m *Model) learnCopies(groups []Group) {
 			for _, r := range slices.Concat(missingCopies(other, first), missingCopies(first, other)) {
 				of(r).isBroken = true
 			}
+			hasCopy := make(map[route]bool)
 			for code, references := range other.copies() {
 				for _, r := range references {
+					hasCopy[r.route()] = true
 					of(r).codes[code] = true
 					of(r).isRandom = of(r).isRandom || g.roleOf(i) == twin && inFirst[code] == nil
 				}
+			}
+			for r := range hasCopy {
+				runs[r]++
+				routes[r].runs = max(routes[r].runs, runs[r])
 			}
 		}
 	}
 	m.copied = make(map[route]bool)
 	for r, c := range routes {
-		if c.isRandom && !c.isBroken && !c.mayBeChance() {
+		switch {
+		case c.isBroken:
+		case c.isRandom && !c.mayBeChance():
 			m.copied[r] = true
+		case c.mayBeChance() && len(c.codes) > 1:
+			m.hasOpenChoices = true
 		}
 	}
 }
+
+// HasOpenChoices reports whether the runs are too few to tell if some choice among a few words is copied.
+func (m *Model) HasOpenChoices() bool { return m.hasOpenChoices }

@@ -16,7 +16,7 @@
 // The first two rules hold for whole columns. The others hold only for the kind of row in which a
 // column has varied, so a random value in one row hides nothing in another (learn.go). The last two
 // could hide a race, so the model lists each such [Place]. The elements of nested JSON count as
-// rows of their own (lists.go).
+// rows of their own (lists.go). The order of a GET request's result is left to the caller (results.go).
 //
 // A comparison has three passes. The first matches the masked rows (diff.go). The second looks
 // behind the masks: a time may differ only by what the delays of a run explain, and a value that

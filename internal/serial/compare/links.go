@@ -18,6 +18,8 @@ type Link struct {
 	Got, Want *Row
 	// Shared says instead that several rows have an id which each should have for itself.
 	Shared bool
+	// CopyOf is the column of Want that has the code, if the value should be a copy of one.
+	CopyOf string
 }
 
 // A mention is a cell with an id.
@@ -56,6 +58,7 @@ type reference struct {
 	from, to mention
 	// siblings is how many rows of the column have this id. That tells apart owners which look alike.
 	siblings int
+	isCopy   bool // of a code
 }
 
 func (r reference) text() string { return fmt.Sprint(r.from.text(), r.to.text(), r.siblings) }
@@ -109,7 +112,7 @@ func referencesAmong(mentions []mention) (all []reference) {
 	}
 	for _, m := range mentions {
 		if m.column != owner.column {
-			all = append(all, reference{m, owner, siblings[m.column]})
+			all = append(all, reference{from: m, to: owner, siblings: siblings[m.column]})
 		}
 	}
 	return all
@@ -145,6 +148,9 @@ func missingLinks(missing []reference, got, want view) (all []Difference) {
 		rows := got[id].now(want[id], textOf)
 		if i := slices.IndexFunc(rows, r.from.row.Same); i >= 0 {
 			link := &Link{Want: r.to.row}
+			if r.isCopy {
+				link.CopyOf = r.to.column.name
+			}
 			all = append(all, Difference{Got: rows[i], Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
 		}
 	}

@@ -24,6 +24,8 @@ type Model struct {
 	cells  map[cell]*rule   // refine the rules of nondeterministic columns
 	keys   keyedNames
 	copied map[route]bool // where each run has copied a code
+	// hasOpenChoices says that there may be more such routes.
+	hasOpenChoices bool
 	// headers has what all requests to an outside route have in common, by the name of its table.
 	headers map[string]state.Headers
 

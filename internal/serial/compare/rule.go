@@ -36,6 +36,8 @@ type rule struct {
 	unlinked bool // its ids lead to other rows from run to run
 	anyTime  bool // its times vary by more than the delays explain
 	optional bool // some runs replace its value, and others don't
+	// followsClock says that a later request moves its times further, so they are not computed from the earlier ones.
+	followsClock bool
 }
 
 // A pattern finds the ids and the times among the words of a value.

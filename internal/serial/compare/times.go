@@ -107,6 +107,18 @@ func (s stamp) movedAsFarAs(other stamp) bool {
 	return (s.moved-other.moved).Abs() <= clockMargin || other.months() != 0 && s.months() == other.months()
 }
 
+// mayBeExtension reports whether a time may have been computed from the one that it has replaced, so that no delay
+// could change it. Once that one has passed, a program may turn to its clock. A rounded time hides where it is from.
+func (s stamp) mayBeExtension() bool {
+	switch {
+	case s.moved == 0, s.months() != 0:
+		return false
+	case s.lacksDate, s.isRoundedTo(time.Minute):
+		return false
+	}
+	return s.at.Add(-s.moved).After(s.seen)
+}
+
 // constants returns the least and the most that a program may have added to its clock, if it has first truncated the
 // clock to some unit. The delay counts twice, since the pause before a retry grows with the time that has passed.
 func (s stamp) constants(unit time.Duration) (low, high time.Duration) {
@@ -227,7 +239,7 @@ func (m *Model) behindMasks(got, want *Row) (all []Difference) {
 			// Without a key, an insert may look like the update of a deleted row, and may happen to have its values.
 			d.Unchanged = !r.optional && (want.IsEarlier() || got.IsUntouched())
 		case gotIsNew && r.level == patterned && !r.anyTime:
-			d.Later = m.unexplained(got.stamps(name, m.Start), want.stamps(name, m.Start), wantIsNew)
+			d.Later = m.unexplained(r, got.stamps(name, m.Start), want.stamps(name, m.Start), wantIsNew)
 		}
 		if d.Unchanged || d.Later != 0 {
 			all = append(all, d)
@@ -237,7 +249,7 @@ func (m *Model) behindMasks(got, want *Row) (all []Difference) {
 }
 
 // unexplained returns by how much some time is later than wanted, or 0 if the delays explain all of them.
-func (m *Model) unexplained(got, want []stamp, wantIsNew bool) time.Duration {
+func (m *Model) unexplained(r *rule, got, want []stamp, wantIsNew bool) time.Duration {
 	for i := range min(len(got), len(want)) {
 		g, w := got[i], want[i]
 		later := g.at.Sub(g.began) - w.at.Sub(w.began)
@@ -250,6 +262,8 @@ func (m *Model) unexplained(got, want []stamp, wantIsNew bool) time.Duration {
 			return math.MaxInt64
 		case g.perSecond < w.perSecond && g.perSecond > 0:
 			return time.Unix(0, 0).Sub(w.at)
+		case !r.followsClock && g.moved != w.moved && g.mayBeExtension() && w.mayBeExtension():
+			return g.moved - w.moved
 		case g.explains(w), g.movedAsFarAs(w), isRefreshed, wasAwaited:
 		case g.moved != 0 && w.moved != 0: // the earlier times may have been random
 			return g.moved - w.moved
@@ -332,12 +346,16 @@ func (m *Model) learnTimes(g Group) {
 	first := g.Runs[0]
 	for _, other := range g.all()[1:] {
 		a, b := m.view(first, other), m.view(other, first)
+		for _, d := range m.diffMasked(a, b) { // the variations send their requests at different times
+			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
+			r.followsClock = r.followsClock || d.Later != 0
+		}
 		for _, d := range append(m.diffMasked(a, b), m.diffMasked(b, a)...) {
 			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
 			r.optional = r.optional || d.Unchanged
 			r.anyTime = r.anyTime || d.Later != 0
 		}
-		for _, d := range m.diffLists(a, b, diffRows(a, b)) {
+		for _, d := range append(m.diffLists(a, b, diffRows(a, b)), reorderings(a, b)...) {
 			m.anyOrder[d.Table().ListID()] = m.anyOrder[d.Table().ListID()] || d.Reordered
 		}
 	}

@@ -47,3 +47,30 @@ func TestUnixTimeKeepsItsUnit(t *testing.T) {
 		}
 	}
 }
+
+func TestExtensionIsExact(t *testing.T) {
+	// run has moved the end of an auction by some time.
+	run := func(number int, end, by, delay time.Duration) state.Changes {
+		auction := func(end time.Duration) string { return fmt.Sprintf(`{"t": [{"id": 1, "end": "$time(%v)"}]}`, end) }
+		return changed(number, auction(end), auction(end+by), delay)
+	}
+	const s = time.Second
+	for name, c := range map[string]struct {
+		end, inVariation, got time.Duration
+		want                  string
+	}{
+		"once":                         {time.Hour, 10 * s, 10 * s, ""},
+		"twice":                        {time.Hour, 10 * s, 20 * s, "t.end"},
+		"a later request gets further": {time.Hour, 11 * s, 20 * s, ""},
+		"the old end has passed":       {30 * s, 10 * s, 20 * s, ""},
+	} {
+		wanted := run(0, c.end, 10*s, s)
+		m := Learn(Options{Start: start}, []Group{{
+			Runs:  []state.Changes{wanted, run(1, c.end, c.inVariation, s)},
+			Twins: []state.Changes{run(3, c.end, 10*s, s)},
+		}})
+		if got := summary(m.Diff(run(2, c.end, c.got, time.Minute), wanted)); got != c.want {
+			t.Errorf("%s: the difference is %q; want %q", name, got, c.want)
+		}
+	}
+}

@@ -132,7 +132,7 @@ func (r *recoveries) refuseRecovery(n *node.Node) {
 	mistake := slices.ContainsFunc(values, node.IsMistake)
 	switch {
 	case text == "net/http: abort Handler": // that is how a handler drops its connection
-	// the panic may be a way to unwind, or may be about to end the process
+	// The panic may be a way to unwind, or may be about to end the process.
 	case !serves && (!mistake || r.w.config.PanicIsCrash):
 	case n.BlamesDisk(errors.New(text), values...):
 	default:

@@ -20,31 +20,44 @@ var transportHeaders = []string{
 	"Connection", "Expect", "User-Agent", "Via",
 }
 
-var (
-	// quantity matches a number by itself, perhaps with a unit, as in "attempt=1; max=3" or "4999m".
-	quantity = regexp.MustCompile(`(?:^|[\s,;=:"/])\d+(?:\.\d+)?[a-zA-Z]{0,2}(?:$|[\s,;"}])`)
-	// smallNumber matches what may be the start of a counter, as in "request-001".
-	smallNumber = regexp.MustCompile(`(?:^|\D)0*\d\d?(?:$|\D)`)
-	digits      = regexp.MustCompile(`\d+`)
-)
+// sdkHeaders are those in which an SDK tells of its attempts or of how long they take: the ones of AWS, Google, gRPC,
+// Connect and Stripe.
+var sdkHeaders = []string{
+	"Amz-Sdk-Request", "X-Goog-Api-Client", "Grpc-Timeout", "Connect-Timeout-Ms", "X-Stripe-Client-Telemetry",
+}
+
+var digits = regexp.MustCompile(`\d+`)
 
 // comparedHeaders returns the fingerprints of the headers that may count.
 func (c *Call) comparedHeaders() state.Headers {
 	all := make(state.Headers)
 	for name, values := range c.request.Header {
-		value := strings.Join(values, ", ")
-		shape := state.Digest(digits.ReplaceAllString(value, "0"))
-		switch {
-		case slices.Contains(transportHeaders, name):
+		switch value := strings.Join(values, ", "); {
+		case slices.Contains(transportHeaders, name), slices.Contains(sdkHeaders, name):
 		case c.key != "" && value == c.key: // the journal checks it, and a new one is right after a refusal
-		case quantity.MatchString(value): // it may count attempts, or tell how long the previous request took
-		case smallNumber.MatchString(value): // any other digits agree with it
-			all[name] = shape
 		default:
-			all[name] = shape + state.Digest(value)
+			all[name] = fingerprint(value)
 		}
 	}
 	return all
+}
+
+// fingerprint returns one for [state.Headers]. A count of attempts begins at 0 or 1, so a value with such a number
+// agrees with any that has higher numbers instead.
+func fingerprint(value string) string {
+	has := func(digit string) bool {
+		isIt := func(number string) bool { return strings.TrimLeft(number, "0") == digit }
+		return slices.ContainsFunc(digits.FindAllString(value, -1), isIt)
+	}
+	const zero, one, positive = "", "1", "+"
+	shape := state.Digest(digits.ReplaceAllString(value, "0"))
+	switch {
+	case has(zero):
+		return shape
+	case has(one):
+		return shape + positive
+	}
+	return shape + positive + state.Digest(value)
 }
 
 // noteHeaders adds the headers of a call to the table that has its row. Equal rows keep the headers they agree on.
