@@ -75,6 +75,9 @@ func (j *judge) damagesOf(reading state.Changes, with []Script) (all []damage) {
 		if user.Covers(table.Name) || table.Origin == state.Read && j.history.Scenario.Stored {
 			continue
 		}
+		if j.isOnlySometimesDue(table) {
+			continue
+		}
 		rows, isDamaged := model.Written(table), make(map[string]bool)
 		for i, c := range table.Changes {
 			var row *compare.Row
@@ -92,6 +95,24 @@ func (j *judge) damagesOf(reading state.Changes, with []Script) (all []damage) {
 		}
 	}
 	return all
+}
+
+// isOnlySometimesDue reports whether a table has the work of a job whose time only some variations reach, as with a job
+// at midnight. The scenario that skips to that job checks it.
+func (j *judge) isOnlySometimesDue(table *state.Delta) bool {
+	if Skipped(j.history.Scenario.Steps) > 0 {
+		return false
+	}
+	writesTable := func(found job) bool {
+		return found.isOwn && slices.Contains(found.places, place{table: table.ID()})
+	}
+	hasJob := func(t *trial) bool { return slices.ContainsFunc(t.jobs, writesTable) }
+	if !slices.ContainsFunc(j.profile.trials[j.inputs()[0].Action], hasJob) {
+		return false
+	}
+	return slices.ContainsFunc(j.allowed, func(o order) bool {
+		return deltaOf(j.model.WithKeys(j.reference(o.script).Changes[AfterHours]), table).Changes == nil
+	})
 }
 
 // isExcused reports whether the test's entries of Ignore allow a damage of a change.

@@ -151,6 +151,13 @@ var elementRows = []verdictRow{{
 	steps: alone("book"), responses: got(success200), more: withoutFaults,
 	end: data{stock(10), `rooms: id=hall days={"2031-05-01":["value-1"]}`},
 }, {
+	name: "the work of a nightly job that only one variation reaches is left to that job's scenario",
+	program: programOf(buy.also(func(s *shop, value string) {
+		untilMidnight := []time.Duration{day / 2, time.Hour, day / 3}[s.script.Variation]
+		s.after(untilMidnight, func() { s.add("invoices: for=" + value) })
+	})),
+	steps: alone("buy"), responses: got(success200), more: withoutFaults, end: boughtOnce, warns: "invoices",
+}, {
 	name: "an element that a job changes in only some runs is no write of the request",
 	program: program{routes: []route{buy}, boot: func(s *shop) {
 		const late, done = `rooms: id=hall days=["done","open"]`, `rooms: id=hall days=["done","done"]`

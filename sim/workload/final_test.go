@@ -165,13 +165,11 @@ func TestServerThatStopsTakingWrites(t *testing.T) {
 		config.Test(t, world(func(server string, at time.Duration) bool { return server == "b" && at > turn }))
 	})
 	for name, refuses := range map[string]func(string, time.Duration) bool{
-		"for a minute": func(server string,
-			at time.Duration) bool {
+		"for a minute": func(server string, at time.Duration) bool {
 			return server == "b" && at > turn && at < time.Minute
 		},
 		"as a follower": func(server string, _ time.Duration) bool { return server != "a" },
-		"as the leader changes": func(server string,
-			at time.Duration) bool {
+		"as the leader changes": func(server string, at time.Duration) bool {
 			return server != servers[min(at/time.Second, 4)%3]
 		},
 	} {
