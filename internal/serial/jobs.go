@@ -74,6 +74,8 @@ type job struct {
 	isOwn bool
 	// places are the places that the job changes.
 	places []place
+	// period is how long its next round takes to come, if that is longer than its skips. Otherwise it is 0.
+	period time.Duration
 }
 
 // updatesWith reports whether a job and a write update the same table, so that one could overwrite the other.
@@ -107,6 +109,7 @@ func (s *Spec) findJobs(p *profile) {
 				continue
 			case found.isOwn:
 				t.effects = append(t.effects, effectsOf(e.model, e.with[i+1], e.without()[i+1])...)
+				found.period = s.periodOf(t, found, e.model)
 			default:
 				common = append(common, found.places...)
 			}
@@ -116,6 +119,34 @@ func (s *Spec) findJobs(p *profile) {
 			t.unswept = cmp.Or(t.unswept, max(reached, t.settle))
 		}
 	}
+}
+
+// periodOf returns job.period. A job at a fixed time of the day may have been only an hour away. So a reference sends
+// the write again after that round, and skips further and further until the job has done its work once more.
+func (s *Spec) periodOf(t *trial, found job, model *compare.Model) time.Duration {
+	_, script := t.scripts()
+	script.Steps = slices.Concat(script.Steps, found.skips, []Step{{Input: Input{t.action, Second}}})
+	script.Ending = Exploring
+	first := Skipped(found.skips)
+	for _, stop := range slices.Concat([]time.Duration{first}, stops) {
+		if script.Later != nil && stop <= first {
+			continue
+		}
+		script.Later = append(slices.Clip(script.Later), Step{Skip: stop})
+		r := s.reference(script)
+		if len(r.Explored) < len(script.Later) || r.Responses[1].Outcome != Accepted {
+			return 0
+		}
+		work := model.Diff(preferStored(r.Changes[AfterSteps]), preferStored(r.Explored[len(r.Explored)-1].Changes))
+		switch {
+		case hasMore(found.places, places(work)):
+		case stop == first:
+			return 0
+		default:
+			return Skipped(script.Later)
+		}
+	}
+	return 0 // it works only once
 }
 
 // An exploration has the readings of a trial before its first skip, and after each.
@@ -181,11 +212,12 @@ func (s *Spec) jobName(t *trial, found job) string {
 
 const periodicJob = "a periodic job"
 
-// jobOf returns the name of the job to which a scenario skips ahead, or "" if it skips no time.
-func (s *Spec) jobOf(p *profile, sc *Scenario) string {
+// jobOf returns the name and job.period of the job to which a scenario skips ahead. The name is empty if it skips no
+// time.
+func (s *Spec) jobOf(p *profile, sc *Scenario) (name string, period time.Duration) {
 	skips := idleScript(sc).Steps
 	if len(skips) == 0 {
-		return ""
+		return "", 0
 	}
 	actions := slices.Clone(sc.Setup)
 	if !sc.Steps[0].IsSkip() {
@@ -194,15 +226,15 @@ func (s *Spec) jobOf(p *profile, sc *Scenario) string {
 	for _, action := range slices.Backward(actions) {
 		for _, t := range p.trials[action] {
 			if i := slices.IndexFunc(t.jobs, func(found job) bool { return slices.Equal(found.skips, skips) }); i >= 0 {
-				return s.jobName(t, t.jobs[i])
+				return s.jobName(t, t.jobs[i]), t.jobs[i].period
 			}
 		}
 	}
-	return periodicJob
+	return periodicJob, 0
 }
 
 // idleScript returns the script that skips as a scenario does, but sends no request after its setup.
 func idleScript(sc *Scenario) Script {
 	skips := slices.DeleteFunc(slices.Clone(sc.Steps), func(step Step) bool { return !step.IsSkip() })
-	return Script{Setup: sc.Setup, Steps: skips, Settle: sc.Settle, Ending: Extended}
+	return Script{Setup: sc.Setup, Steps: skips, Settle: sc.Settle, Period: sc.Period, Ending: Extended}
 }

@@ -122,7 +122,8 @@ func withSkips(sc *Scenario, calls []Call) [][]Step {
 // newOrder returns the order that takes some steps, and then the calls that are beyond those steps.
 func newOrder(h History, steps []Step, calls, rest []Call) order {
 	o := order{calls: calls}
-	o.script = Script{Setup: h.Scenario.Setup, Steps: steps, Settle: h.Scenario.Settle, Ending: h.Ending}
+	sc := h.Scenario
+	o.script = Script{Setup: sc.Setup, Steps: steps, Settle: sc.Settle, Period: sc.Period, Ending: h.Ending}
 	for _, c := range calls[len(inputsOf(steps)):] {
 		o.script.Later = append(o.script.Later, Step{Input: c.Input})
 	}

@@ -25,6 +25,8 @@ type Scenario struct {
 	Works bool
 	// Job names its scheduled work, or is empty.
 	Job string
+	// Period is the time between two rounds of that work, if it is longer than the skips. Otherwise it is 0.
+	Period time.Duration
 	// WorkSites write only for the sake of some request, and not while the system is idle.
 	WorkSites []Site
 	// Polls are the sites at which the goroutines that do such work look for it. They are set only
@@ -116,7 +118,7 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 		sc.Steps = append(sc.Steps, Step{Input: input, Start: step.Start, Copies: step.Copies})
 		sc.Stored = sc.Stored || p.changes(input.Action, func(d *state.Delta) bool { return d.Origin == state.Stored })
 	}
-	sc.Job = s.jobOf(p, sc)
+	sc.Job, sc.Period = s.jobOf(p, sc)
 	return sc
 }
 

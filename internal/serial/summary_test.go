@@ -222,3 +222,22 @@ func TestRequestGetsTheShortestTimeInWhichItsWorkIsDone(t *testing.T) {
 		}
 	}
 }
+
+func TestJobAtAFixedTimeGetsItsWholePeriod(t *testing.T) {
+	const first = 30 * time.Minute
+	for period, want := range map[time.Duration]time.Duration{
+		time.Hour: 0, day: 67*time.Minute + stops[2], 7 * day: 67*time.Minute + stops[2] + stops[3],
+	} {
+		p := programOf(buy.also(func(s *shop, value string) {
+			next := first
+			if s.age > first {
+				next = s.age + period
+			}
+			s.after(next-s.age, func() { s.add("invoices: for=" + value) })
+		}))
+		steps := slices.Concat(alone("buy"), skipsToReminder[:2])
+		if sc := complete(p.spec().Resolve(plan.Scenario{Steps: steps})); sc.Period != want {
+			t.Errorf("a job that runs every %v gets the period %v; want %v", period, sc.Period, want)
+		}
+	}
+}

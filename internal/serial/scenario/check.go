@@ -43,7 +43,7 @@ func (c *check) judge() {
 	time.Sleep(c.settle)
 	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
 		workers := c.watch(suspects{busy: c.history.Scenario.WorkSites, silent: c.history.Scenario.Polls}, func() {
-			c.passAll(withRounds(fewSkips, c.history.Scenario.Steps, 2), brief) // a duplicate may follow
+			c.passAll(withRounds(fewSkips, c.period(), 2), brief) // a duplicate may follow
 		})
 		if c.looksRight(serial.AfterHours) {
 			c.history.Readings = []serial.Reading{c.latest}
@@ -53,9 +53,14 @@ func (c *check) judge() {
 			return
 		}
 	} else { // its references have these rounds too, and more rows may become due in them
-		c.passAll(withRounds(nil, c.history.Scenario.Steps, 2), brief)
+		c.passAll(withRounds(nil, c.period(), 2), brief)
 	}
 	c.waitLonger(serial.Both, serial.AfterHours)
+}
+
+// period returns the longest that the next round of the scenario's job may take to come.
+func (c *check) period() time.Duration {
+	return max(c.history.Scenario.Period, serial.Skipped(c.history.Scenario.Steps))
 }
 
 // A readingQuestion is one like [serial.Spec.Agrees].
@@ -118,7 +123,7 @@ func (c *check) waitLonger(ending serial.Ending, meanwhile serial.Stage) {
 		})
 		h.Readings = append(h.Readings, c.latest)
 	}
-	for _, d := range withRounds(manySkips, h.Scenario.Steps, 2) {
+	for _, d := range withRounds(manySkips, c.period(), 2) {
 		c.passExtended(d)
 		record(meanwhile)
 	}

@@ -113,10 +113,11 @@ func (f *follower) take(steps []serial.Step) (work time.Duration) {
 // end takes the ending that a world has.
 func (f *follower) end() {
 	script, changes := f.script, &f.reference.Changes
+	period := max(script.Period, serial.Skipped(script.Steps))
 	if script.Ending != serial.Extended {
 		time.Sleep(f.take(script.Later))
 		changes[serial.AfterFinal] = f.readAll()
-		f.passAll(withRounds(fewSkips, script.Steps, 2), brief)
+		f.passAll(withRounds(fewSkips, period, 2), brief)
 	}
 	if script.Ending != serial.Brief {
 		f.pass(staleAfter, extended)
@@ -124,7 +125,7 @@ func (f *follower) end() {
 		if script.Variation > 0 {
 			f.reference.Again = f.readAll()
 		}
-		f.passAll(withRounds(referenceSkips[script.Variation], script.Steps, 2+script.Variation), brief)
+		f.passAll(withRounds(referenceSkips[script.Variation], period, 2+script.Variation), brief)
 		time.Sleep(extended.after)
 	}
 	changes[serial.AfterHours] = f.readAll()

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/world/control"
 )
 
@@ -35,9 +34,8 @@ var (
 
 // withRounds adds some rounds of a scenario's job to a list of skips, if the skips are too short for that job. Its next
 // run may well make up for one that a fault has interrupted.
-func withRounds(skips []time.Duration, steps []serial.Step, rounds int) []time.Duration {
+func withRounds(skips []time.Duration, period time.Duration, rounds int) []time.Duration {
 	const allRounds = 2
-	period := serial.Skipped(steps)
 	if period <= time.Hour {
 		return skips
 	}
