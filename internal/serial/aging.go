@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/serial/compare"
+	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // Time changes data too: sessions expire, and jobs delete old rows. A world that faults have
@@ -33,8 +34,24 @@ func (s *Spec) deletedEarly(h History) Verdict {
 			return Verdict{}
 		}
 	}
-	v.Findings = s.withoutExpired(h, v.Findings)
+	v.Findings = s.withoutExpired(h, s.withoutWorkInProgress(h, v.Findings))
 	return v
+}
+
+// withoutWorkInProgress leaves out the wrong values of short-lived rows if the program has gone on to insert rows
+// elsewhere. Such a row has been the task for that work, which was under way at the first reading.
+func (s *Spec) withoutWorkInProgress(h History, findings []Finding) []Finding {
+	if findings == nil {
+		return nil
+	}
+	first, second := h.Readings[0].Changes.Only(state.Stored), h.Readings[1].Changes.Only(state.Stored)
+	work := s.newJudge(h, AfterSteps, quick).model.DiffRows(second, first)
+	return withoutMarks(findings, func(m mark) bool {
+		isNewElsewhere := func(d compare.Difference) bool {
+			return d.Want == nil && !d.Got.IsEarlier() && d.Table().FullName() != m.table
+		}
+		return m.column != "" && slices.ContainsFunc(work, isNewElsewhere)
+	})
 }
 
 func lacksRows(findings []Finding) bool {

@@ -145,3 +145,36 @@ func TestCleanupBeforeTheFirstReading(t *testing.T) {
 		}
 	}
 }
+
+func TestTaskThatWasUnderWay(t *testing.T) {
+	const leased = `{"topic": "new", "to": "bob", "done": null, "lease": "worker"}`
+	for name, c := range map[string]struct {
+		usersAtFirst int
+		fails        bool
+	}{
+		"its work has been done since": {0, false},
+		"nothing has come of it":       {1, true},
+	} {
+		references := func(script Script) *Reference {
+			r := outboxReferences(AfterFinal)(script)
+			if len(script.Steps) > 0 {
+				r.Changes[AfterSteps] = outboxChanges(c.usersAtFirst, newMessage, doneMessage)
+			}
+			return r
+		}
+		s := New(Workload{Actions: []Action{{Name: "join", Route: "join"}}}, epoch, references)
+		sc, _ := s.Resolve(plan.Scenario{Steps: []plan.Step{{Request: "join"}}})
+		v, _ := s.Judge(History{
+			Scenario: sc, Began: epoch, Ending: Extended, Faults: 1,
+			Calls: []Call{{Input: sc.Steps[0].Input, Response: Response{Outcome: Accepted}}},
+			Readings: []Reading{
+				{Stage: AfterMinutes, Changes: outboxChanges(c.usersAtFirst, leased, doneMessage)},
+				{Stage: AfterMinutes, Changes: outboxChanges(1)},
+				{Stage: AfterHours, Changes: outboxChanges(1)},
+			},
+		})
+		if c.fails != (v.Findings != nil) {
+			t.Errorf("if %s, the findings are %v", name, v.Findings)
+		}
+	}
+}
