@@ -57,8 +57,8 @@ func (j *judge) recordsAttempts(d compare.Difference) bool {
 	switch {
 	case d.Later > 0: // the pause before an attempt grows with the time that has passed
 		return d.Later <= 2*j.elapsed()
-	case d.IsOfElement(): // as in a list of errors
-		return d.Want == nil && !d.Repeats && !j.hasAmount(d.Got)
+	case d.IsOfElement(): // as in a list of errors, or of the workers that have tried
+		return d.Want == nil && !j.hasAmount(d.Got)
 	case d.Columns == nil, !onlyAdds(d):
 		return false
 	}

@@ -103,6 +103,42 @@ var elementRows = []verdictRow{{
 	end:  data{stock(10), "songs: id=top name=c", `GET /songs: names=["a","b","c"]`},
 	want: []found{{results.StaleRead, plan.SawAccepted, "GET /songs.names"}},
 }, {
+	name: "a cached ranking is stale although its scores are fresh",
+	program: programOf(playlist.routes[0], get("GET /songs", func(s *shop) string {
+		if s.has("songs: ") {
+			return `top=[{"name":"b","plays":3},{"name":"a","plays":2}]`
+		}
+		return `top=[{"name":"a","plays":2},{"name":"b","plays":1}]`
+	})),
+	steps: alone("play"), responses: got(success200),
+	end:  data{stock(10), "songs: id=top name=c", `GET /songs: top=[{"name":"a","plays":2},{"name":"b","plays":3}]`},
+	want: []found{{results.StaleRead, plan.SawAccepted, "GET /songs.top.name GET /songs.top.plays"}},
+}, {
+	name: "a fair choice may be the same in all usual references",
+	program: programOf(post("buy", func(s *shop, _ string) Response {
+		s.add("users: id=ann variant=" + map[bool]string{false: "control", true: "treatment"}[s.script.Twin.Salt == 5])
+		return success200
+	})),
+	steps: alone("buy"), responses: got(success200), end: data{stock(10), "users: id=ann variant=treatment"},
+}, {
+	name: "a choice that two rows share stays where all references copy it",
+	program: programOf(post("buy", func(s *shop, _ string) Response {
+		chosen := s.draw("ann", "bob", "cyd")
+		s.add("orders: id=first by="+chosen, "orders: id=second by="+chosen, "tours: by="+chosen)
+		return success200
+	})),
+	steps: alone("buy"), responses: got(success200),
+	end:  data{stock(10), "orders: id=first by=ann", "orders: id=second by=ann", "tours: by=bob"},
+	want: []found{{results.NoSerialOrder, plan.SawAccepted, "tours.by"}},
+}, {
+	name: "a job may name its worker once for each attempt",
+	program: programOf(buyWithQueue.also(func(s *shop, value string) {
+		job := "jobs: id=" + value
+		s.after(time.Second, func() { s.replace(job, job+` state=done attempts=1 by=["worker"]`) })
+	})),
+	steps: alone("buy"), responses: got(success200), warns: "jobs.by",
+	end: data{stock(10), paidOrder, receipt, `jobs: id=value-1 state=done attempts=2 by=["worker","worker"]`},
+}, {
 	name:    "a list may have an order that is neither the old nor the new one",
 	program: playlist, steps: alone("play"), responses: got(success200),
 	end: data{stock(10), "songs: id=top name=c", `GET /songs: names=["c","b","a"]`},

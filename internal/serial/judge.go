@@ -27,8 +27,9 @@ type judge struct {
 type effort int
 
 const (
-	quick    effort = iota // one, unless it has values that the profile lacks
-	thorough               // as many as an alarm needs
+	quick       effort = iota // one, unless it has values that the profile lacks
+	thorough                  // as many as an alarm needs
+	withChoices               // those, and the twins that show random choices
 )
 
 // thoroughVariations is how many variations of an order are run before an alarm.
@@ -42,7 +43,7 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 	}
 	known := s.learn(scripts, at)
 	confirmations := j.confirmations()
-	for _, o := range s.orders(h, e == thorough) {
+	for _, o := range s.orders(h, e != quick) {
 		if o.inputs() == nil {
 			o.lacks = append(o.lacks, confirmations...)
 		}
@@ -52,7 +53,7 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 		}
 		for _, o := range j.withoutIgnoredKey(o).paces(e) {
 			same := o.script.variations(1)
-			if e == thorough && o.pace == usualPace {
+			if e != quick && o.pace == usualPace {
 				same = o.script.variations(thoroughVariations)
 				same[thoroughVariations-1].Seed = h.Seed // the difference may be due to the seed alone
 			} else if !known.Knows(s.result(o.script, at)) {
@@ -67,7 +68,7 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 			}
 		}
 	}
-	j.model = s.learn(scripts, at)
+	j.model = s.learnFor(scripts, at, e == withChoices)
 	j.allowed = slices.DeleteFunc(j.allowed, j.hasRaced)
 	return j
 }
@@ -75,7 +76,7 @@ func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 func (o order) paces(e effort) []order {
 	all := []order{o}
 	for _, p := range []pace{backToBack, asRecorded} {
-		if other, differs := o.at(p); differs && e == thorough {
+		if other, differs := o.at(p); differs && e != quick {
 			all = append(all, other)
 		}
 	}
@@ -219,10 +220,8 @@ func (s *Spec) Agrees(h History, r Reading) (bool, []Script) {
 // IsRight is like [Spec.Agrees], but asks for all references that could explain the data.
 func (s *Spec) IsRight(h History, r Reading) (bool, []Script) {
 	return ask(s, func(*profile) bool {
-		return slices.ContainsFunc([]effort{quick, thorough}, func(e effort) bool {
-			j := s.newJudge(h, r.Stage, e)
-			return j.explaining(r.Changes, j.diff) != nil
-		})
+		isExplained := func(j *judge) bool { return j.explaining(r.Changes, j.diff) != nil }
+		return isExplained(s.newJudge(h, r.Stage, quick)) || isExplained(s.finalJudge(h, r))
 	})
 }
 
@@ -266,7 +265,7 @@ func (s *Spec) judgeReading(h History, r Reading) Verdict {
 	} else if s.missing != nil {
 		return Verdict{}
 	}
-	j = s.newJudge(h, r.Stage, thorough)
+	j = s.finalJudge(h, r)
 	v := Verdict{Warnings: j.warnings(), judge: j}
 	if o := j.explaining(r.Changes, j.diffWithResponses); o != nil {
 		v.Warnings = append(v.Warnings, j.warningsOfAttempts(r.Changes, *o)...)

@@ -14,7 +14,7 @@ import (
 func (j *judge) oldOrders(got, want state.Changes) (old []compare.Difference) {
 	for _, d := range j.model.Reorderings(got, want) {
 		isOld := func(o order) bool {
-			return len(o.lacks) > 0 && j.model.HasSameOrder(got, j.reference(o.script).Changes[j.stage], d.Table())
+			return len(o.lacks) > 0 && j.model.HasOrderOf(j.reference(o.script).Changes[j.stage], got, want, d)
 		}
 		if slices.ContainsFunc(j.forbidden, isOld) {
 			old = append(old, d)

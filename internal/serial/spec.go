@@ -151,11 +151,16 @@ func (s *Spec) result(script Script, at Stage) state.Changes {
 // Work may be unfinished in some variations at the first two stages. So a model for those stages
 // may mask too much, and is only good for deciding whether to wait.
 func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
-	first, key := AfterSteps, []string{"early"}
+	return s.learnFor(scripts, at, false)
+}
+
+// learnFor is like learn, but is told whether the program is known to make random choices.
+func (s *Spec) learnFor(scripts [][]Script, at Stage, hasChoices bool) *compare.Model {
+	first := AfterSteps
 	if at >= AfterMinutes {
-		first, key = AfterMinutes, nil
+		first = AfterMinutes
 	}
-	key = append(key, s.options.Ignore...)
+	key := append([]string{fmt.Sprint(first, hasChoices)}, s.options.Ignore...)
 	for _, script := range slices.Concat(scripts...) {
 		key = append(key, script.Key())
 	}
@@ -163,7 +168,7 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 		return m
 	}
 	m := s.learnWithTwins(scripts, first, s.twinsOf)
-	if m.HasOpenChoices() {
+	if hasChoices || m.HasOpenChoices() {
 		m = s.learnWithTwins(scripts, first, s.twinsForChoices)
 	}
 	if s.missing == nil {
@@ -186,18 +191,6 @@ func (s *Spec) learnWithTwins(scripts [][]Script, first Stage, twinsOf func([]Sc
 		groups = append(groups, s.groupsOf(same, twinsOf(same), first)...)
 	}
 	return compare.Learn(s.options, groups)
-}
-
-// twinsForChoices is twinsOf with enough random draws to show where a choice among a few words is copied.
-func (s *Spec) twinsForChoices(same []Script) []Script {
-	twins := s.twinsOf(same)
-	if inputsOf(same[0].Steps) == nil {
-		return twins
-	}
-	for salt := 2; len(same)+len(twins) < compare.RunsForChoices; salt++ {
-		twins = append(twins, same[0].twin(Twin{Salt: salt}))
-	}
-	return twins
 }
 
 // twinsOf returns the experiments that tell why the variations of a script differ. An existing test runs anew only

@@ -50,6 +50,9 @@ func (s *testSearch) learn(c plan.Case, origin string) (isKnown bool) {
 			return true
 		}
 		if file := result.Saved.File; file == nil || !accept.IsMinimized(file) || !s.addKnown(result.Saved.Name) {
+			if file != nil && !accept.IsMinimized(file) {
+				s.Warn("the baseline can't list a failure whose cause is not known; raise -sim.shrinktime")
+			}
 			if result.Saved.Name != origin {
 				pipeline.Discard(result.Saved.Name) // the search reports this failure as usual
 			}

@@ -64,6 +64,7 @@ func (l *learner) patternOf(groups [][]sample) (p pattern, coversAll bool) {
 	for word := range unexplained {
 		p.constant[word] = true
 	}
+	p.unexplained = unexplained
 	return p, coversAll
 }
 

@@ -21,7 +21,7 @@ func (r reference) route() route { return route{r.from.column, r.to.column} }
 // codesIn returns the words of a masked cell that may be codes.
 func (r *rule) codesIn(c state.Cell) (codes []state.Cell) {
 	for _, word := range r.words(c.Value) {
-		if !r.constant[word] {
+		if !r.constant[word] || r.unexplained[word] { // a few twins may all have made the same choice
 			codes = append(codes, state.Cell{Column: c.Column, Value: word})
 		}
 	}
@@ -55,7 +55,7 @@ func (v view) codes() map[string][]mention {
 	return byCode
 }
 
-// copies returns the references by codes. It leaves out a code that several rows of one column have.
+// copies returns the references by codes.
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
 	for code, mentions := range v.codes() {
@@ -67,8 +67,9 @@ func (v view) copies() map[string][]reference {
 			}
 			isShared = isShared || rows[m.column] != m.row
 		}
-		if !isShared {
-			byCode[code] = referencesAmong(firsts)
+		for _, r := range referencesAmong(firsts) {
+			r.toAnyRow = isShared
+			byCode[code] = append(byCode[code], r)
 		}
 	}
 	return byCode
@@ -82,15 +83,19 @@ func missingCopies(got, want view) (missing []reference) {
 	}
 	codes := make(map[string][]string) // by the texts of their mentions
 	isAt := make(map[[2]string]bool)   // by such a text and a code
+	inColumn := make(map[column][]string)
 	for code, mentions := range got.codes() {
 		for _, m := range mentions {
+			inColumn[m.column] = append(inColumn[m.column], code)
 			text := m.text()
 			codes[text], isAt[[2]string{text, code}] = append(codes[text], code), true
 		}
 	}
 	for _, r := range wanted {
 		owner := r.to.text()
-		isOwners := func(code string) bool { return isAt[[2]string{owner, code}] }
+		isOwners := func(code string) bool {
+			return isAt[[2]string{owner, code}] || r.toAnyRow && slices.Contains(inColumn[r.to.column], code)
+		}
 		if !slices.ContainsFunc(codes[r.from.text()], isOwners) {
 			r.isCopy = true
 			missing = append(missing, r)

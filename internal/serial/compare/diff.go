@@ -74,7 +74,7 @@ func (m *Model) diff(got, want state.Changes) []Difference {
 	all := diffRows(g, w)
 	all = slices.Concat(all, m.diffMasked(g, w), m.diffLists(g, w, all))
 	if all == nil {
-		all = append(diffLinks(g, w), m.diffCodes(g, w)...)
+		all = slices.Concat(diffLinks(g, w), m.diffCodes(g, w), m.staleTimes(g, w))
 	}
 	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.Table().Origin, b.Table().Origin) })
 	return all

@@ -20,7 +20,7 @@
 //
 // A comparison has three passes. The first matches the masked rows (diff.go). The second looks
 // behind the masks: a time may differ only by what the delays of a run explain, and a value that
-// the wanted run has replaced must have been replaced (times.go). An element has to stay with its
+// the wanted run has replaced must have been replaced (times.go, extensions.go). An element has to stay with its
 // owner, and an edited list in its order (lists.go). In the third, each id has to lead from the
 // same row to the same row (links.go), and a short code has to be where the references have copied
 // it, even in another form (codes.go).

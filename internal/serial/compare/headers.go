@@ -48,7 +48,7 @@ func (m *Model) withHeaders(run state.Changes) state.Changes {
 				continue
 			}
 			for _, name := range slices.Sorted(maps.Keys(expected)) {
-				if !strings.HasPrefix(own[name], expected[name]) {
+				if !state.Agrees(own[name], expected[name]) {
 					c.After = append(slices.Clip(c.After), state.Cell{Column: headerColumn + name, Value: otherHeader})
 					c.Seen = append(slices.Clip(c.Seen), c.LastSeen())
 					run = withChange(run, i, k, c)

@@ -113,7 +113,7 @@ func Learn(o Options, groups []Group) *Model {
 	l.learnColumns()
 	l.learnCells()
 	m.memo = new(memo)
-	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks} {
+	for _, learn := range []func(Group){m.learnSteady, m.learnTimes, m.learnLinks, m.learnExtensions} {
 		for _, g := range groups {
 			learn(g)
 		}

@@ -67,7 +67,8 @@ func (m *Model) diffLists(got, want view, found []Difference) (all []Difference)
 		if got[id].trees == nil && want[id].trees == nil || differs[table.ID()] {
 			continue
 		}
-		if d, ok := moved(siblingsIn(got[id]), siblingsIn(want[id])); ok {
+		hasPlaces := !m.anyOrder[id]
+		if d, ok := moved(siblingsIn(got[id], hasPlaces), siblingsIn(want[id], hasPlaces)); ok {
 			all, differs[table.ID()] = append(all, d), true
 		} else if d, ok := m.reordered(got[id].orders, want[id].orders); ok && !m.anyOrder[id] {
 			all = append(all, d)
@@ -82,7 +83,8 @@ type siblings struct {
 	rows []*Row
 }
 
-func siblingsIn(r rows) (all []siblings) {
+// siblingsIn is told whether the places of earlier elements count. Only they tell apart two that differ in their ids.
+func siblingsIn(r rows, hasPlaces bool) (all []siblings) {
 	var owners []*Row
 	members := make(map[*Row]*rows)
 	of := func(row *Row) *rows {
@@ -102,11 +104,24 @@ func siblingsIn(r rows) (all []siblings) {
 	for _, owner := range owners {
 		own := members[owner]
 		added, removed := without(own.written, own.replaced, fullTextOf), without(own.replaced, own.written, fullTextOf)
-		if len(added)+len(removed) > 0 {
-			all = append(all, siblings{joinTexts(added) + "\xfa" + joinTexts(removed), slices.Concat(added, removed)})
+		if len(added)+len(removed) == 0 {
+			continue
 		}
+		text := joinTexts(added) + "\xfa" + joinTexts(removed)
+		if hasPlaces {
+			text += fmt.Sprint(placesOf(removed))
+		}
+		all = append(all, siblings{text, slices.Concat(added, removed)})
 	}
 	return all
+}
+
+func placesOf(rows []*Row) (places []int) {
+	for _, row := range rows {
+		places = append(places, row.place)
+	}
+	slices.Sort(places)
+	return places
 }
 
 func joinTexts(rows []*Row) string {

@@ -19,23 +19,25 @@ func TestRowsAreToldApartByTheirElements(t *testing.T) {
 		states = `{"t": [{"id": $A, "state": %q, "lines": ["mug"]}, {"id": $B, "state": %q, "lines": ["pot"]}]}`
 		mails  = `{"t": [{"n": 1, "to": ["ann"], "files": [%q]}, {"n": 1, "to": ["bob"], "files": [%q]}]}`
 		plans  = `{"t": [{"name": "ann", "plans": ["$time(%s)"]}, {"name": "bob", "plans": ["$time(%s)"]}]}`
+		cards  = `{"t": [{"id": 1, "cards": [{"token": "$hex1", "main": %d}, {"token": "$hex2", "main": %d}]}]}`
 		keys   = `{"t": [{"name": "ann", "keys": ["$hex%d"]}, {"name": "bob", "keys": ["$hex%d"]}]}`
 	)
 	f := fmt.Sprintf
 	noOrder, unpaid := "{"+users+"}", f(states, "new", "new")
 	ofA, ofB := f(refund, `{"order": $A}`), f(refund, `{"order": $B}`)
 	for name, c := range map[string]struct{ before, wanted, got, want string }{
-		"another user":        {noOrder, f(orders, "mug", "pot"), f(orders, "pot", "mug"), "link orders.user"},
-		"an earlier order":    {f(refund, ""), ofA, ofB, "link refunds.order"},
-		"another new order":   {"{}", ofA, ofB, "link refunds.order"},
-		"another cart":        {f(carts, "", ""), f(carts, `, "mug"`, ""), f(carts, "", `, "mug"`), "t.items"},
-		"two equal carts":     {f(twins, "", ""), f(twins, "1", "2"), f(twins, "1, 2", ""), "t.items"},
-		"another is paid":     {unpaid, f(states, "paid", "new"), f(states, "new", "paid"), "t.id+state"},
-		"lists are crossed":   {"{}", f(mails, "a.pdf", "b.pdf"), f(mails, "b.pdf", "a.pdf"), "t.to"},
-		"another is longer":   {f(plans, "99h", "99h"), f(plans, "820h", "99h"), f(plans, "99h", "820h"), "t.plans"},
-		"times are crossed":   {"{}", f(plans, "8760h", "720h"), f(plans, "720h", "8760h"), "t.plans"},
-		"another is replaced": {f(keys, 1, 2), f(keys, 3, 2), f(keys, 1, 3), "t.keys"},
-		"a time is touched":   {f(plans, "-1h", "-1h"), f(plans, "0s", "-1h"), f(plans, "0s", "0s"), ""},
+		"another user":           {noOrder, f(orders, "mug", "pot"), f(orders, "pot", "mug"), "link orders.user"},
+		"an earlier order":       {f(refund, ""), ofA, ofB, "link refunds.order"},
+		"another new order":      {"{}", ofA, ofB, "link refunds.order"},
+		"another cart":           {f(carts, "", ""), f(carts, `, "mug"`, ""), f(carts, "", `, "mug"`), "t.items"},
+		"two equal carts":        {f(twins, "", ""), f(twins, "1", "2"), f(twins, "1, 2", ""), "t.items"},
+		"another is paid":        {unpaid, f(states, "paid", "new"), f(states, "new", "paid"), "t.id+state"},
+		"lists are crossed":      {"{}", f(mails, "a.pdf", "b.pdf"), f(mails, "b.pdf", "a.pdf"), "t.to"},
+		"another is longer":      {f(plans, "99h", "99h"), f(plans, "820h", "99h"), f(plans, "99h", "820h"), "t.plans"},
+		"times are crossed":      {"{}", f(plans, "8760h", "720h"), f(plans, "720h", "8760h"), "t.plans"},
+		"another is replaced":    {f(keys, 1, 2), f(keys, 3, 2), f(keys, 1, 3), "t.keys"},
+		"the other of two cards": {f(cards, 0, 0), f(cards, 0, 1), f(cards, 1, 0), "t.cards.main+cards.token"},
+		"a time is touched":      {f(plans, "-1h", "-1h"), f(plans, "0s", "-1h"), f(plans, "0s", "0s"), ""},
 	} {
 		if found := differences(c.before, c.wanted, c.wanted, time.Second); found != "" {
 			t.Errorf("%s: the right data has the difference %q", name, found)

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
@@ -12,30 +13,58 @@ import (
 // Reorderings returns a difference for each list in the results of GET requests that two runs have in different orders.
 // It leaves out the lists whose order varies without faults.
 func (m *Model) Reorderings(got, want state.Changes) []Difference {
-	got, want = got.Only(state.Read), want.Only(state.Read)
-	return slices.DeleteFunc(reorderings(m.view(got, want), m.view(want, got)), func(d Difference) bool {
-		return m.anyOrder[d.Table().ListID()]
+	return slices.DeleteFunc(reorderings(m.resultsOf(got, want), m.resultsOf(want, got)), func(d Difference) bool {
+		return m.anyOrder[listOf(d.Got)]
 	})
 }
 
-// HasSameOrder reports whether two runs have the same elements of a list in the same order.
-func (m *Model) HasSameOrder(a, b state.Changes, list *state.Delta) bool {
-	a, b = a.Only(state.Read), b.Only(state.Read)
-	return slices.EqualFunc(m.view(a, b)[list.ListID()].written, m.view(b, a)[list.ListID()].written, isAlike)
+// HasOrderOf reports whether a list that is reordered has the order of some other run, and not the wanted one. It tells
+// the elements apart by the columns that have the same values in that run, since a cached ranking may get fresh scores.
+func (m *Model) HasOrderOf(other, got, want state.Changes, reordered Difference) bool {
+	list := listOf(reordered.Got)
+	own, wanted := listsIn(m.resultsOf(got, want))[list], listsIn(m.resultsOf(want, got))[list]
+	others := listsIn(m.resultsOf(other, got))[list]
+	isOld := func(column string) bool {
+		values := func(rows []*Row) (all []string) {
+			for _, row := range rows {
+				value, _ := row.Value(column)
+				all = append(all, value)
+			}
+			return all
+		}
+		return slices.Equal(values(own), values(others)) && !slices.Equal(values(own), values(wanted))
+	}
+	return slices.ContainsFunc(reordered.Columns, isOld)
 }
 
-func isAlike(a, b *Row) bool { return a.text == b.text }
+func (m *Model) resultsOf(own, other state.Changes) view { return m.view(own.Only(state.Read), other) }
+
+// listOf returns the list to which a row of a result belongs. All outermost lists of a document are in one table, so
+// only their columns tell them apart.
+func listOf(row *Row) string { return row.Table.ListID() + "\xff" + row.Raw[0].Column }
+
+// listsIn returns the rows of a run's results in their order, by listOf.
+func listsIn(v view) map[string][]*Row {
+	lists := make(map[string][]*Row)
+	for _, r := range v {
+		if r.table.Origin != state.Read {
+			continue
+		}
+		for _, row := range r.written {
+			lists[listOf(row)] = append(lists[listOf(row)], row)
+		}
+	}
+	return lists
+}
 
 func reorderings(got, want view) (all []Difference) {
-	for _, id := range tablesOf(got, nil) {
-		own, wanted := got[id].written, want[id].written
-		if got[id].table.Origin != state.Read || len(own) != len(wanted) {
-			continue
+	lists, wanted := listsIn(got), listsIn(want)
+	for _, list := range slices.Sorted(maps.Keys(lists)) {
+		own := lists[list]
+		hasSameElements := len(own) == len(wanted[list]) && state.Subtract(own, wanted[list], textOf) == nil
+		if hasSameElements && !slices.EqualFunc(own, wanted[list], (*Row).Same) {
+			all = append(all, Difference{Got: own[0], Want: own[0], Columns: own[0].ownColumns(), Reordered: true})
 		}
-		if slices.EqualFunc(own, wanted, isAlike) || state.Subtract(own, wanted, textOf) != nil {
-			continue
-		}
-		all = append(all, Difference{Got: own[0], Want: own[0], Columns: own[0].ownColumns(), Reordered: true})
 	}
 	return all
 }

@@ -28,6 +28,8 @@ type Row struct {
 	// owner and self stand for the trees of its lineage. Such a row has its tree.
 	owner, self *Row
 	tree        *state.Tree
+	// place is [state.Lineage.Place] for an element that a run has replaced.
+	place int
 
 	// text is the same for rows that agree.
 	text string

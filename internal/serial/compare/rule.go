@@ -36,14 +36,17 @@ type rule struct {
 	unlinked bool // its ids lead to other rows from run to run
 	anyTime  bool // its times vary by more than the delays explain
 	optional bool // some runs replace its value, and others don't
-	// followsClock says that a later request moves its times further, so they are not computed from the earlier ones.
-	followsClock bool
+	// extensions has the amounts by which runs have moved its times. One is true if no later request has moved them
+	// further, which shows that they are computed from the earlier ones, and not from the clock.
+	extensions map[time.Duration]bool
 }
 
 // A pattern finds the ids and the times among the words of a value.
 type pattern struct {
 	// constant has the words that neither the random bytes nor the clock have changed.
 	constant map[string]bool
+	// unexplained has those among them that differ between variations all the same.
+	unexplained map[string]bool
 	// Any other word is an id if it has at least idLength bytes. That is 0 if there are no ids.
 	idLength int
 	// foreign has letters that none of the ids has had, although they would have if their alphabet had them.

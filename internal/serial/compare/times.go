@@ -107,18 +107,6 @@ func (s stamp) movedAsFarAs(other stamp) bool {
 	return (s.moved-other.moved).Abs() <= clockMargin || other.months() != 0 && s.months() == other.months()
 }
 
-// mayBeExtension reports whether a time may have been computed from the one that it has replaced, so that no delay
-// could change it. Once that one has passed, a program may turn to its clock. A rounded time hides where it is from.
-func (s stamp) mayBeExtension() bool {
-	switch {
-	case s.moved == 0, s.months() != 0:
-		return false
-	case s.lacksDate, s.isRoundedTo(time.Minute):
-		return false
-	}
-	return s.at.Add(-s.moved).After(s.seen)
-}
-
 // constants returns the least and the most that a program may have added to its clock, if it has first truncated the
 // clock to some unit. The delay counts twice, since the pause before a retry grows with the time that has passed.
 func (s stamp) constants(unit time.Duration) (low, high time.Duration) {
@@ -262,7 +250,7 @@ func (m *Model) unexplained(r *rule, got, want []stamp, wantIsNew bool) time.Dur
 			return math.MaxInt64
 		case g.perSecond < w.perSecond && g.perSecond > 0:
 			return time.Unix(0, 0).Sub(w.at)
-		case !r.followsClock && g.moved != w.moved && g.mayBeExtension() && w.mayBeExtension():
+		case r.isOffByExtension(g, w):
 			return g.moved - w.moved
 		case g.explains(w), g.movedAsFarAs(w), isRefreshed, wasAwaited:
 		case g.moved != 0 && w.moved != 0: // the earlier times may have been random
@@ -346,17 +334,16 @@ func (m *Model) learnTimes(g Group) {
 	first := g.Runs[0]
 	for _, other := range g.all()[1:] {
 		a, b := m.view(first, other), m.view(other, first)
-		for _, d := range m.diffMasked(a, b) { // the variations send their requests at different times
-			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
-			r.followsClock = r.followsClock || d.Later != 0
-		}
 		for _, d := range append(m.diffMasked(a, b), m.diffMasked(b, a)...) {
 			r := m.rules[column{d.Table().ID(), d.Columns[0]}]
 			r.optional = r.optional || d.Unchanged
 			r.anyTime = r.anyTime || d.Later != 0
 		}
-		for _, d := range append(m.diffLists(a, b, diffRows(a, b)), reorderings(a, b)...) {
-			m.anyOrder[d.Table().ListID()] = m.anyOrder[d.Table().ListID()] || d.Reordered
+		for _, d := range m.diffLists(a, b, diffRows(a, b)) {
+			m.anyOrder[d.Table().ListID()] = m.anyOrder[d.Table().ListID()] || d.Reordered || d.Moved
+		}
+		for _, d := range reorderings(a, b) {
+			m.anyOrder[listOf(d.Got)] = true
 		}
 	}
 }

@@ -59,10 +59,11 @@ func TestExtensionIsExact(t *testing.T) {
 		end, inVariation, got time.Duration
 		want                  string
 	}{
-		"once":                         {time.Hour, 10 * s, 10 * s, ""},
-		"twice":                        {time.Hour, 10 * s, 20 * s, "t.end"},
-		"a later request gets further": {time.Hour, 11 * s, 20 * s, ""},
-		"the old end has passed":       {30 * s, 10 * s, 20 * s, ""},
+		"once":                            {time.Hour, 10 * s, 10 * s, ""},
+		"twice":                           {time.Hour, 10 * s, 20 * s, "t.end"},
+		"a later request gets further":    {time.Hour, 11 * s, 20 * s, ""},
+		"a lower bound follows the clock": {time.Hour, 10 * s, 41 * s, ""},
+		"the old end has passed":          {30 * s, 10 * s, 20 * s, ""},
 	} {
 		wanted := run(0, c.end, 10*s, s)
 		m := Learn(Options{Start: start}, []Group{{
@@ -71,6 +72,24 @@ func TestExtensionIsExact(t *testing.T) {
 		}})
 		if got := summary(m.Diff(run(2, c.end, c.got, time.Minute), wanted)); got != c.want {
 			t.Errorf("%s: the difference is %q; want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestResultShowsNoReplacedTime(t *testing.T) {
+	run := func(number int, shown string) state.Changes {
+		const auction = `{"t": [{"id": 1, "end": "$time(%s)"}]}`
+		page := changed(number, "{}", fmt.Sprintf(`{"page": [{"end": "$time(%s)"}]}`, shown), time.Minute)
+		for _, d := range page {
+			d.Name, d.Origin = "GET /"+d.Name, state.Read
+		}
+		return append(changed(number, fmt.Sprintf(auction, "1h"), fmt.Sprintf(auction, "1h10s"), time.Minute), page...)
+	}
+	wanted := run(0, "1h10s")
+	m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{wanted}, Twins: []state.Changes{run(1, "1h10s")}}})
+	for shown, want := range map[string]string{"1h10s": "", "1h": "GET /page.end"} {
+		if got := summary(m.Diff(run(2, shown), wanted)); got != want {
+			t.Errorf("if the page shows %s, the difference is %q; want %q", shown, got, want)
 		}
 	}
 }

@@ -48,7 +48,9 @@ func rawRows(d *state.Delta) rows {
 			})
 		}
 		if c.Before != nil {
-			r.replaced = append(r.replaced, &Row{Table: d, Raw: c.Before, owner: owner, self: self, before: c.Before})
+			r.replaced = append(r.replaced, &Row{
+				Table: d, Raw: c.Before, owner: owner, self: self, before: c.Before, place: c.Place,
+			})
 		}
 	}
 	for _, raw := range d.Rows {

@@ -25,7 +25,11 @@ type Tree struct {
 
 // A Lineage says where a row of split changes belongs. Owner is nil unless the row is an element, and Self is nil
 // unless it has elements.
-type Lineage struct{ Owner, Self *Tree }
+type Lineage struct {
+	Owner, Self *Tree
+	// Place counts from 1 where an earlier element without a name has been in its list. It is 0 for any other row.
+	Place int
+}
 
 // An Order is that of a list in which the earlier elements have moved, or in which a new one comes before one of them.
 type Order struct {
@@ -143,6 +147,9 @@ func (s *splitter) deltaOf(list string) *Delta {
 // add notes what has become of a row or an element. Either version may be nil, and so is the owner of a row.
 func (s *splitter) add(d *Delta, before, after *element, owner *Tree) {
 	lineage := Lineage{Owner: owner, Self: s.treeOf(before, after, owner)}
+	if before != nil && owner != nil && before.key == "" {
+		lineage.Place = before.index + 1
+	}
 	c := Change{Before: s.rowOf(before, owner), After: s.rowOf(after, owner), Lineage: lineage}
 	if c.After != nil {
 		inherited := make([]time.Duration, len(c.After)-len(after.cells))

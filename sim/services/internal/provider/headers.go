@@ -1,7 +1,6 @@
 package provider
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,11 +12,11 @@ import (
 // correct client changes only then.
 
 // transportHeaders are the fields of RFC 9110 that a client may change from one attempt to the next: credentials,
-// preconditions, and what it says of itself and of its connection.
+// preconditions, and what it says of itself, of its connection and of the length of its body.
 var transportHeaders = []string{
 	"Authorization", "Proxy-Authorization",
 	"If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since", "If-Range",
-	"Connection", "Expect", "User-Agent", "Via",
+	"Connection", "Content-Length", "Expect", "User-Agent", "Via",
 }
 
 // sdkHeaders are those in which an SDK tells of its attempts or of how long they take: the ones of AWS, Google, gRPC,
@@ -25,8 +24,6 @@ var transportHeaders = []string{
 var sdkHeaders = []string{
 	"Amz-Sdk-Request", "X-Goog-Api-Client", "Grpc-Timeout", "Connect-Timeout-Ms", "X-Stripe-Client-Telemetry",
 }
-
-var digits = regexp.MustCompile(`\d+`)
 
 // comparedHeaders returns the fingerprints of the headers that may count.
 func (c *Call) comparedHeaders() state.Headers {
@@ -36,28 +33,10 @@ func (c *Call) comparedHeaders() state.Headers {
 		case slices.Contains(transportHeaders, name), slices.Contains(sdkHeaders, name):
 		case c.key != "" && value == c.key: // the journal checks it, and a new one is right after a refusal
 		default:
-			all[name] = fingerprint(value)
+			all[name] = state.Fingerprint(value)
 		}
 	}
 	return all
-}
-
-// fingerprint returns one for [state.Headers]. A count of attempts begins at 0 or 1, so a value with such a number
-// agrees with any that has higher numbers instead.
-func fingerprint(value string) string {
-	has := func(digit string) bool {
-		isIt := func(number string) bool { return strings.TrimLeft(number, "0") == digit }
-		return slices.ContainsFunc(digits.FindAllString(value, -1), isIt)
-	}
-	const zero, one, positive = "", "1", "+"
-	shape := state.Digest(digits.ReplaceAllString(value, "0"))
-	switch {
-	case has(zero):
-		return shape
-	case has(one):
-		return shape + positive
-	}
-	return shape + positive + state.Digest(value)
 }
 
 // noteHeaders adds the headers of a call to the table that has its row. Equal rows keep the headers they agree on.
