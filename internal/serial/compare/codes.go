@@ -65,7 +65,7 @@ func (v view) copies() map[string][]reference {
 			if rows[m.column] == nil {
 				rows[m.column], firsts = m.row, append(firsts, m)
 			}
-			isShared = isShared || rows[m.column] != m.row
+			isShared = isShared || !rows[m.column].isWith(m.row)
 		}
 		for _, r := range referencesAmong(firsts) {
 			r.toAnyRow = isShared
@@ -181,7 +181,7 @@ func (m *Model) learnCopies(groups []Group) {
 		case c.isBroken:
 		case c.isRandom && !c.mayBeChance():
 			m.copied[r] = true
-		case c.mayBeChance() && len(c.codes) > 1:
+		case len(c.codes) > 1:
 			m.hasOpenChoices = true
 		}
 	}

@@ -81,6 +81,59 @@ func byFamily(d *state.Delta, isKey func(stem, string) bool) (all []*state.Delta
 	return all
 }
 
+// joinByKey gives rows their peers. The fields of a hash have nothing but their key in common, and that may be masked.
+func joinByKey(r rows) {
+	byKey := make(map[string]*rows)
+	of := func(row *Row) *rows {
+		key, _ := row.Raw.Value(state.FamilyColumn)
+		if byKey[key] == nil {
+			byKey[key] = new(rows)
+		}
+		return byKey[key]
+	}
+	for _, row := range r.written {
+		of(row).written = append(of(row).written, row)
+	}
+	for _, row := range r.replaced {
+		of(row).replaced = append(of(row).replaced, row)
+	}
+	for _, own := range byKey {
+		if key, _ := own.all()[0].Value(state.FamilyColumn); !strings.Contains(key, Blank) {
+			continue
+		}
+		peers := own.netChanges(false)
+		for _, row := range own.all() {
+			row.peers = &peers
+		}
+	}
+}
+
+// isWith reports whether two rows are the same one, or make up one key.
+func (r *Row) isWith(other *Row) bool { return r == other || r.peers != nil && r.peers == other.peers }
+
+// crossedKeys returns a difference if a run has the wanted rows, but not in the same keys. It may have replaced a key by
+// an equal one, as any run may do with a row.
+func crossedKeys(got, want rows) (_ Difference, ok bool) {
+	own, wanted := keysIn(got), keysIn(want)
+	if len(without(wanted, own, siblings.String)) == 0 {
+		return Difference{}, false
+	}
+	return moved(own, wanted)
+}
+
+// keysIn returns the changes of each masked key.
+func keysIn(r rows) (all []siblings) {
+	for _, row := range slices.Concat(r.written, r.replaced) {
+		if row.peers == nil || len(row.peers.rows) == 0 {
+			continue
+		}
+		if row == row.peers.rows[0] {
+			all = append(all, *row.peers)
+		}
+	}
+	return all
+}
+
 // declaredKeys returns the stems after which the entries have a star, and the parts that the entries spell out. So
 // "failed:*:error" also covers keys that only a fault creates, and of which no twin can show anything.
 func (all Ignore) declaredKeys() (starred []stem, spelled keyedNames) {

@@ -97,3 +97,43 @@ func TestIgnoreCoversKeysThatOnlyAFaultCreates(t *testing.T) {
 		}
 	}
 }
+
+// withHashes returns the changes of a run that has written some hashes. Each word of the text is an order's letter, a
+// field and its value. A response has one of the two ids.
+func withHashes(ids [2]string, answered int, text string) state.Changes {
+	var s state.State
+	t := s.Table(state.Table{Name: "order:*", Key: []string{state.FamilyColumn, "field"}, MayBeCache: true})
+	for word := range strings.FieldsSeq(text) {
+		field, value, _ := strings.Cut(word[2:], "=")
+		key := "order:" + ids[word[0]-'a']
+		t.Rows = append(t.Rows, state.Row{}.With(state.FamilyColumn, key).With("field", field).With("value", value))
+	}
+	response := s.Table(state.Table{Name: "response", Origin: state.Response})
+	response.Rows = []state.Row{state.Row{}.With("id", ids[answered])}
+	return state.NewTracker(nil, start).Changes(s, start)
+}
+
+func TestFieldsOfAHashStayTogether(t *testing.T) {
+	const right = "a.note=mug a.size=big b.note=pot b.size=small"
+	for name, ids := range map[string][4][2]string{
+		"codes": {{"4711", "8150"}, {"2290", "6034"}, {"9377", "1802"}, {"5566", "3049"}},
+		"ids":   {{"101001", "101002"}, {"101301", "101302"}, {"101601", "101602"}, {"101901", "101902"}},
+	} {
+		run := func(i int) state.Changes { return withHashes(ids[i], 0, right) }
+		m := Learn(Options{Start: start}, []Group{{Runs: []state.Changes{run(0), run(2)}, Twins: []state.Changes{run(1)}}})
+		for what, c := range map[string]struct {
+			got  state.Changes
+			want string
+		}{
+			"the right data": {run(3), ""},
+			"another's id":   {withHashes(ids[3], 1, right), "link response.id"},
+			"crossed fields": {
+				withHashes(ids[3], 0, "a.note=mug a.size=small b.note=pot b.size=big"), "order:*.field+key+value",
+			},
+		} {
+			if got := summary(m.Diff(c.got, run(0))); got != c.want {
+				t.Errorf("%s with %s: the difference is %q; want %q", what, name, got, c.want)
+			}
+		}
+	}
+}

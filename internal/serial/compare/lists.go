@@ -64,7 +64,14 @@ func (m *Model) diffLists(got, want view, found []Difference) (all []Difference)
 	}
 	for _, id := range slices.Backward(tablesOf(got, want)) { // an element says more than the row that holds it
 		table := cmp.Or(got[id].table, want[id].table)
-		if got[id].trees == nil && want[id].trees == nil || differs[table.ID()] {
+		if differs[table.ID()] {
+			continue
+		}
+		if d, ok := crossedKeys(got[id], want[id]); ok {
+			all, differs[table.ID()] = append(all, d), true
+			continue
+		}
+		if got[id].trees == nil && want[id].trees == nil {
 			continue
 		}
 		hasPlaces := !m.anyOrder[id]
@@ -77,11 +84,13 @@ func (m *Model) diffLists(got, want view, found []Difference) (all []Difference)
 	return all
 }
 
-// siblings are the elements that a run has changed in one list, or a row that it has changed.
+// siblings are what a run has changed in one list, one row, or one key of a store such as Redis.
 type siblings struct {
 	text string
 	rows []*Row
 }
+
+func (s siblings) String() string { return s.text }
 
 // siblingsIn is told whether the places of earlier elements count. Only they tell apart two that differ in their ids.
 func siblingsIn(r rows, hasPlaces bool) (all []siblings) {
@@ -102,18 +111,21 @@ func siblingsIn(r rows, hasPlaces bool) (all []siblings) {
 		of(row).replaced = append(of(row).replaced, row)
 	}
 	for _, owner := range owners {
-		own := members[owner]
-		added, removed := without(own.written, own.replaced, fullTextOf), without(own.replaced, own.written, fullTextOf)
-		if len(added)+len(removed) == 0 {
-			continue
+		if own := members[owner].netChanges(hasPlaces); len(own.rows) > 0 {
+			all = append(all, own)
 		}
-		text := joinTexts(added) + "\xfa" + joinTexts(removed)
-		if hasPlaces {
-			text += fmt.Sprint(placesOf(removed))
-		}
-		all = append(all, siblings{text, slices.Concat(added, removed)})
 	}
 	return all
+}
+
+// netChanges leaves out the rows that look as they did before.
+func (r rows) netChanges(hasPlaces bool) siblings {
+	added, removed := without(r.written, r.replaced, fullTextOf), without(r.replaced, r.written, fullTextOf)
+	text := joinTexts(added) + "\xfa" + joinTexts(removed)
+	if hasPlaces {
+		text += fmt.Sprint(placesOf(removed))
+	}
+	return siblings{shortened(text), slices.Concat(added, removed)}
 }
 
 func placesOf(rows []*Row) (places []int) {
@@ -134,9 +146,8 @@ func joinTexts(rows []*Row) string {
 
 // moved returns a difference if two runs have made the same changes, but in other rows.
 func moved(got, want []siblings) (_ Difference, ok bool) {
-	text := func(s siblings) string { return s.text }
 	rowsOf := func(own, others []siblings) (rows []*Row) {
-		for _, s := range without(own, others, text) {
+		for _, s := range without(own, others, siblings.String) {
 			rows = append(rows, s.rows...)
 		}
 		return rows

@@ -30,6 +30,8 @@ type Row struct {
 	tree        *state.Tree
 	// place is [state.Lineage.Place] for an element that a run has replaced.
 	place int
+	// peers has the changes of the row's key in a store such as Redis, if that key is masked.
+	peers *siblings
 
 	// text is the same for rows that agree.
 	text string

@@ -98,6 +98,9 @@ func (m *Model) maskAll(d *state.Delta) rows {
 	if d.Origin != state.Stored || d.List != "" {
 		r.written, r.replaced = slices.DeleteFunc(r.written, isBlank), slices.DeleteFunc(r.replaced, isBlank)
 	}
+	if hasSurplus := m.background[d.ListID()] || m.Ignore.Repeats(d.Name); d.MayBeCache && d.List == "" && !hasSurplus {
+		joinByKey(r)
+	}
 	return r
 }
 
@@ -154,9 +157,12 @@ func (r rows) now(other rows, text func(*Row) string) []*Row {
 
 func textOf(r *Row) string { return r.text }
 
-// fullTextOf also tells apart rows that have other elements, and elements that have other owners.
+// fullTextOf also tells apart rows that have other elements or peers, and elements that have other owners.
 func fullTextOf(r *Row) string {
 	text := r.text
+	if r.peers != nil {
+		text += "\xf9" + r.peers.text
+	}
 	if r.hasElements() {
 		text += "\xfd" + r.self.text // no cell has these bytes
 	}
