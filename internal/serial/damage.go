@@ -97,16 +97,16 @@ func (j *judge) damagesOf(reading state.Changes, with []Script) (all []damage) {
 	return all
 }
 
-// isOnlySometimesDue reports whether a table has the work of a job whose time only some variations reach, as with a job
-// at midnight. The scenario that skips to that job checks it.
+// isOnlySometimesDue reports whether a table has the work of a later job whose time only some variations reach, as with
+// a job at midnight. The scenario that skips to that job checks it.
 func (j *judge) isOnlySometimesDue(table *state.Delta) bool {
-	if Skipped(j.history.Scenario.Steps) > 0 {
-		return false
+	skipped := Skipped(j.history.Scenario.Steps)
+	hasJob := func(t *trial) bool {
+		i := slices.IndexFunc(t.jobs, func(found job) bool {
+			return found.isOwn && slices.Contains(found.places, place{table: table.ID()})
+		})
+		return i >= 0 && Skipped(t.jobs[i].skips) > skipped
 	}
-	writesTable := func(found job) bool {
-		return found.isOwn && slices.Contains(found.places, place{table: table.ID()})
-	}
-	hasJob := func(t *trial) bool { return slices.ContainsFunc(t.jobs, writesTable) }
 	if !slices.ContainsFunc(j.profile.trials[j.inputs()[0].Action], hasJob) {
 		return false
 	}
