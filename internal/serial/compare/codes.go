@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
@@ -33,6 +32,9 @@ func randomWordsOf(r *Row) []state.Cell { return slices.Concat(r.ids, r.codes) }
 // codes returns the cells that have each code, in any form. An id counts as a code where it has two forms.
 func (v view) codes() map[string][]mention {
 	byWord, byCode := v.mentions(randomWordsOf), v.mentions(func(r *Row) []state.Cell { return r.codes })
+	for code := range byCode { // another column may have it as an id
+		byCode[code] = slices.Clone(byWord[code])
+	}
 	var lengths []int
 	for word := range byWord {
 		lengths = append(lengths, len(word))
@@ -55,20 +57,20 @@ func (v view) codes() map[string][]mention {
 	return byCode
 }
 
-// copies returns the references by codes.
+// copies returns the references by codes. Of the rows that have a copy in one column, only the first counts.
 func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
 	for code, mentions := range v.codes() {
-		var firsts []mention // a text may have its code twice, or in two forms
-		rows, isShared := make(map[column]*Row), false
+		var firsts []mention
+		texts := make(map[column][]string)
 		for _, m := range mentions {
-			if rows[m.column] == nil {
-				rows[m.column], firsts = m.row, append(firsts, m)
+			if texts[m.column] == nil {
+				firsts = append(firsts, m)
 			}
-			isShared = isShared || !rows[m.column].isWith(m.row)
+			texts[m.column] = append(texts[m.column], m.text())
 		}
 		for _, r := range referencesAmong(firsts) {
-			r.toAnyRow = isShared
+			r.owners = texts[r.to.column]
 			byCode[code] = append(byCode[code], r)
 		}
 	}
@@ -83,18 +85,15 @@ func missingCopies(got, want view) (missing []reference) {
 	}
 	codes := make(map[string][]string) // by the texts of their mentions
 	isAt := make(map[[2]string]bool)   // by such a text and a code
-	inColumn := make(map[column][]string)
 	for code, mentions := range got.codes() {
 		for _, m := range mentions {
-			inColumn[m.column] = append(inColumn[m.column], code)
 			text := m.text()
 			codes[text], isAt[[2]string{text, code}] = append(codes[text], code), true
 		}
 	}
 	for _, r := range wanted {
-		owner := r.to.text()
 		isOwners := func(code string) bool {
-			return isAt[[2]string{owner, code}] || r.toAnyRow && slices.Contains(inColumn[r.to.column], code)
+			return slices.ContainsFunc(r.owners, func(owner string) bool { return isAt[[2]string{owner, code}] })
 		}
 		if !slices.ContainsFunc(codes[r.from.text()], isOwners) {
 			r.isCopy = true
@@ -133,8 +132,7 @@ func (c *copying) mayBeChance() bool {
 	if len(c.codes) > 1 && c.runs >= RunsForChoices {
 		return false
 	}
-	isOneOfMany := func(code string) bool { return len(code) > 2 && strings.ContainsFunc(code, unicode.IsDigit) }
-	return len(c.codes) < enough && !slices.ContainsFunc(slices.Collect(maps.Keys(c.codes)), isOneOfMany)
+	return len(c.codes) < enough
 }
 
 // learnCopies finds the routes on which all runs copy a code.

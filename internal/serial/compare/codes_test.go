@@ -73,7 +73,7 @@ func TestHashLeadsToItsSecret(t *testing.T) {
 			return inRun(0, fmt.Sprintf(`{"keys": [{"hash": %q}], "mail": [{"key": %q}]}`, write(sum[:]), key(told)))
 		}
 		m := Learn(Options{Start: start}, []Group{{
-			Runs: []state.Changes{keys(0, 0)}, Twins: []state.Changes{keys(1, 1)},
+			Runs: []state.Changes{keys(0, 0), keys(4, 4)}, Twins: []state.Changes{keys(1, 1)},
 		}})
 		right, wrong := summary(m.Diff(keys(2, 2), keys(0, 0))), summary(m.Diff(keys(2, 3), keys(0, 0)))
 		if right != "" || wrong != "link mail.key" {

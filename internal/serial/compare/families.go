@@ -108,9 +108,6 @@ func joinByKey(r rows) {
 	}
 }
 
-// isWith reports whether two rows are the same one, or make up one key.
-func (r *Row) isWith(other *Row) bool { return r == other || r.peers != nil && r.peers == other.peers }
-
 // crossedKeys returns a difference if a run has the wanted rows, but not in the same keys. It may have replaced a key by
 // an equal one, as any run may do with a row.
 func crossedKeys(got, want rows) (_ Difference, ok bool) {

@@ -178,11 +178,15 @@ func (r *Row) apply(rules []*rule, start time.Time) {
 		masked, ids := rules[i].mask(r.value(c), start)
 		r.Masked = append(r.Masked, state.Cell{Column: c.Column, Value: masked, Path: c.Path})
 		r.comparesElements = r.comparesElements || c.Path != ""
-		if rules[i].unlinked || !r.isWritten(c) {
+		if !r.isWritten(c) {
 			continue
 		}
 		for _, id := range ids {
-			r.ids = append(r.ids, state.Cell{Column: c.Column, Value: id})
+			if word := (state.Cell{Column: c.Column, Value: id}); rules[i].unlinked { // it may be one of a few
+				r.codes = append(r.codes, word)
+			} else {
+				r.ids = append(r.ids, word)
+			}
 		}
 		if rules[i].level == opaque {
 			r.codes = append(r.codes, rules[i].codesIn(c)...)
