@@ -131,8 +131,8 @@ func (j *judge) hasRaced(o order) bool {
 	}
 	beyondTheEnd := j.model.Diff(own.Changes[j.stage], other.Changes[AfterHours])
 	return slices.ContainsFunc(j.diff(own.Changes[j.stage], usual), func(d compare.Difference) bool {
-		inSameTable := func(e compare.Difference) bool { return e.Got != nil && e.Table().ID() == d.Table().ID() }
-		isOnlyAhead := d.Got != nil && d.Link == nil && !slices.ContainsFunc(beyondTheEnd, inSameTable)
+		inSameList := func(e compare.Difference) bool { return e.Got != nil && e.Table().ListID() == d.Table().ListID() }
+		isOnlyAhead := d.Got != nil && d.Link == nil && !slices.ContainsFunc(beyondTheEnd, inSameList)
 		return !isOnlyAhead && j.showsRace(o, d) && !j.isLateWorkOfSetup(o, d)
 	})
 }

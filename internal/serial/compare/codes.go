@@ -62,15 +62,15 @@ func (v view) copies() map[string][]reference {
 	byCode := make(map[string][]reference)
 	for code, mentions := range v.codes() {
 		var firsts []mention
-		texts := make(map[column][]string)
+		byColumn := make(map[column][]mention)
 		for _, m := range mentions {
-			if texts[m.column] == nil {
+			if byColumn[m.column] == nil {
 				firsts = append(firsts, m)
 			}
-			texts[m.column] = append(texts[m.column], m.text())
+			byColumn[m.column] = append(byColumn[m.column], m)
 		}
 		for _, r := range referencesAmong(firsts) {
-			r.owners = texts[r.to.column]
+			r.owners = byColumn[r.to.column]
 			byCode[code] = append(byCode[code], r)
 		}
 	}
@@ -93,7 +93,9 @@ func missingCopies(got, want view) (missing []reference) {
 	}
 	for _, r := range wanted {
 		isOwners := func(code string) bool {
-			return slices.ContainsFunc(r.owners, func(owner string) bool { return isAt[[2]string{owner, code}] })
+			return slices.ContainsFunc(r.owners, func(owner mention) bool {
+				return owner.isForm == r.to.isForm && isAt[[2]string{owner.text(), code}]
+			})
 		}
 		if !slices.ContainsFunc(codes[r.from.text()], isOwners) {
 			r.isCopy = true

@@ -203,3 +203,21 @@ func TestExactCopyStaysExact(t *testing.T) {
 		}
 	}
 }
+
+func TestChoiceThatLooksLikeAnID(t *testing.T) {
+	// Each order has two parcels in one shard, which its ticket names.
+	run := func(first, second, named int) state.Changes {
+		const form = `{"parcels": [{"of": "a", "n": 1, "in": "shard-%[1]d"}, {"of": "a", "n": 2, "in": "shard-%[1]d"},
+			{"of": "b", "n": 1, "in": "shard-%[2]d"}, {"of": "b", "n": 2, "in": "shard-%[2]d"}],
+			"tickets": [{"of": "a", "in": "shard-%[3]d"}, {"of": "b", "in": "shard-%[2]d"}]}`
+		return inRun(0, fmt.Sprintf(form, first, second, named))
+	}
+	m := Learn(Options{Start: start}, []Group{{
+		Runs: []state.Changes{run(1, 2, 1), run(2, 2, 2)}, Twins: []state.Changes{run(3, 4, 3)},
+	}})
+	for got, isRight := range map[[3]int]bool{{3, 3, 3}: true, {2, 1, 2}: true, {2, 1, 1}: false, {2, 1, 3}: false} {
+		if found := summary(m.Diff(run(got[0], got[1], got[2]), run(1, 2, 1))); (found == "") != isRight {
+			t.Errorf("the shards %v have the difference %q", got, found)
+		}
+	}
+}

@@ -59,8 +59,8 @@ type reference struct {
 	// siblings is how many rows of the column have this id. That tells apart owners which look alike.
 	siblings int
 	isCopy   bool // of a code
-	// owners has the texts of all mentions of that code in the owner's column, since rows may share it by chance.
-	owners []string
+	// owners has all mentions of that code in the owner's column, since rows may share it by chance.
+	owners []mention
 }
 
 func (r reference) text() string { return fmt.Sprint(r.from.text(), r.to.text(), r.siblings) }

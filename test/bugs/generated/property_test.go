@@ -32,6 +32,9 @@ var sample = []uint64{
 
 	400042, // a date that is extended twice, in an object whose names are ids, beside random samples
 	400102, // short ids as names, of which only some have digits alone
+	400627, // a job at midnight, which only some variations reach in the scenario of an earlier job
+	400655, // another client's id, with short ids as the keys of hashes in Redis
+	400734, // two requests that are in time for one round of a job, with all data in one document
 }
 
 const shortSampleLen = 2
