@@ -28,6 +28,9 @@ func TestNestedCommandsCanBeInstalled(t *testing.T) {
 		if _, err := r.git("merge-base", "--is-ancestor", revision, "HEAD"); err != nil {
 			t.Fatalf("%s requires %s, which this clone's history does not have; %s", dir, required(mod), remedy)
 		}
+		if testing.Short() { // the rest compiles an earlier revision
+			continue
+		}
 		temp := t.TempDir()
 		old, work := filepath.Join(temp, "old"), filepath.Join(temp, "go.work")
 		must(r.git("clone", "--quiet", "--shared", "--no-checkout", ".", old))(t)

@@ -34,6 +34,9 @@ func runCampaign(t *testing.T, flags ...string) (campaign.Status, string) {
 }
 
 func TestCampaignsAreTheSame(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs a campaign with a real program twice")
+	}
 	if err := lacksC(); err != nil {
 		t.Skip(err)
 	}
