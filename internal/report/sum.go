@@ -140,15 +140,14 @@ func HashLine(test string, o *results.Outcome) string {
 		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
 }
 
-// Progress says how many worlds have run so far. Took is how long that took; it is 0 if there is
-// no time left.
-func Progress(test string, seeds, ran int, took time.Duration) string {
+// Progress says how many worlds have run so far. Each is how long one takes, or 0 if no estimate is wanted.
+func Progress(test string, seeds, ran int, each time.Duration) string {
 	if seeds == 0 {
 		return fmt.Sprintf("sim: %s: the first worlds are running", test)
 	}
 	text := fmt.Sprintf("sim: %s: %d of %s have run so far", test, ran, source.Count(seeds, "world"))
-	if ran > 0 && ran < seeds && took > 0 {
-		left := took / time.Duration(ran) * time.Duration(seeds-ran)
+	if ran < seeds && each > 0 {
+		left := each * time.Duration(seeds-ran)
 		text += fmt.Sprintf("; about %v left", left.Round(time.Second))
 	}
 	return text

@@ -47,9 +47,7 @@ func (s *Set) Fingerprint(began time.Time, except Except) (string, error) {
 		v.named(name, false)
 	}
 	for _, c := range s.Commands {
-		if v.err == nil && !c.same() {
-			v.err = fmt.Errorf("the output of %q has changed", c.Args)
-		}
+		v.command(c)
 	}
 	return fmt.Sprintf("%x", v.sum.Sum(nil)), v.err
 }
@@ -141,6 +139,13 @@ func (v *survey) file(name string, outputs []string) fs.FileInfo {
 		fmt.Fprintln(v.sum, name, stamp)
 	}
 	return info
+}
+
+// command fails the survey if a command prints something else than it did.
+func (v *survey) command(c Command) {
+	if v.err == nil && !c.same() {
+		v.err = fmt.Errorf("the output of %q has changed", c.Args)
+	}
 }
 
 // check fails the survey if a file has changed since the run began.

@@ -1,6 +1,6 @@
 // Package inputs tells whether anything has changed that a run of a test depends on.
 //
-// The test's process logs the files that it uses ([Log]). Whoever has started the process adds the sources to
+// The test's process notes the files that it uses ([Own]). Whoever has started the process adds the sources to
 // that [Set], and keeps its fingerprint. A fingerprint is made of what the file system says about each file, and
 // not of its contents, so it takes milliseconds where building the test again to compare it would take a second.
 package inputs
@@ -20,6 +20,8 @@ type Set struct {
 	Opened []string `json:"opened,omitempty"`
 	// Seen are files, and directories of which only the mode counts.
 	Seen []string `json:"seen,omitempty"`
+	// Variables are those of the environment.
+	Variables []string `json:"variables,omitempty"`
 	// Commands stand for the files that other programs have read.
 	Commands []Command `json:"commands,omitempty"`
 }
@@ -28,6 +30,7 @@ type Set struct {
 func (s *Set) Add(other Set) {
 	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
 	s.Trees, s.Opened, s.Seen = union(s.Trees, other.Trees), union(s.Opened, other.Opened), union(s.Seen, other.Seen)
+	s.Variables = union(s.Variables, other.Variables)
 	s.Commands = append(s.Commands, other.Commands...)
 }
 

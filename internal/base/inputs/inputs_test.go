@@ -9,6 +9,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
 )
 
 func must(t *testing.T, err error) {
@@ -97,31 +99,60 @@ func TestOutputsCountOnceTheyAreEdited(t *testing.T) {
 	}
 }
 
-// The test runs itself as a worker, which exits before package testing has written its log.
-func TestLog(t *testing.T) {
-	if Logging() {
-		os.Open("opened")
-		os.Stat("/seen")
-		NoteFile("/noted")
-		NoteOutput(exec.Command("true"), nil)
-		if os.Getenv("FLUSH") != "" {
-			Flush()
+func TestOwnInputs(t *testing.T) {
+	if patched.Version() == "" {
+		t.Skip("only Terrella's toolchain notes inputs")
+	}
+	dir := t.TempDir()
+	t.Chdir(dir)
+	os.Open("opened")
+	os.Stat("/seen")
+	os.Getenv("ASKED")
+	NoteFile("/noted")
+	NoteOutput(exec.Command("true"), nil)
+	s, err := Own()
+	must(t, err)
+	for name, list := range map[string][]string{
+		dir + "/opened": s.Opened, "/seen": s.Seen, "/noted": s.Seen, "ASKED": s.Variables,
+	} {
+		if !slices.Contains(list, name) {
+			t.Errorf("%s is not among %q", name, list)
 		}
-		os.Exit(0)
 	}
-	run := func(flush string) (Set, error) {
-		log := Log(t.TempDir())
-		cmd := exec.Command(os.Args[0], "-test.run=^TestLog$", log.Flag())
-		cmd.Env = append(os.Environ(), "FLUSH="+flush)
-		must(t, cmd.Run())
-		return log.Read("/home")
+	if len(s.Commands) != 1 || !s.Commands[0].same() {
+		t.Errorf("the commands are %+v", s.Commands)
 	}
-	s, err := run("1")
-	if err != nil || !slices.Contains(s.Opened, "/home/opened") || !slices.Contains(s.Seen, "/seen") ||
-		!slices.Contains(s.Seen, "/noted") || len(s.Commands) != 1 || !s.Commands[0].same() {
-		t.Errorf("the log has %+v (%v)", s, err)
+}
+
+func TestDigest(t *testing.T) {
+	for edit, counts := range map[string]bool{
+		"cp repo/.env copy && mv copy repo/.env":                               false,
+		"echo | tee repo/cache/entry repo/skipped lib/lib.go":                  false,
+		"cp -p repo/.env was && printf two >repo/.env; touch -r was repo/.env": true,
+		"touch repo/new":                   true,
+		"touch missing":                    true,
+		"touch -t 200001010000 bin/server": true,
+		"echo >compose.yaml":               true,
+	} {
+		t.Run(edit, func(t *testing.T) {
+			s := sample(t)
+			root := s.Trees[0]
+			s.Opened = append(s.Opened, root, root+"/.env", root+"/skipped")
+			skips := func(name string) bool { return filepath.Base(name) == "skipped" }
+			before, err := s.Digest(root, Begin(), skips)
+			must(t, err)
+			must(t, exec.Command("sh", "-c", edit).Run())
+			if after, err := s.Digest(root, time.Time{}, skips); (err != nil || after != before) != counts {
+				t.Errorf("the edit counts: %t (%v); want %t", !counts, err, counts)
+			}
+		})
 	}
-	if _, err := run(""); err == nil {
-		t.Error("an incomplete log is accepted")
+}
+
+func TestDigestRefusesAnEditDuringTheRun(t *testing.T) {
+	s, began := sample(t), Begin()
+	write(t, "bin/server", "two")
+	if _, err := s.Digest(s.Trees[0], began, func(string) bool { return false }); err == nil {
+		t.Error("it has a digest, although nobody knows which state the run has seen")
 	}
 }

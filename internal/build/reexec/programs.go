@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
-	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/build/reexec/link"
 	"github.com/terrella-go/terrella/internal/build/toolchain"
@@ -151,7 +150,7 @@ func Home() string { return began.dir }
 // KeepFromCache has the go command run this test again next time. It would repeat the result after a
 // program has changed, since it does not know that the test is built from that.
 func KeepFromCache() {
-	if f := flag.Lookup("test.testlogfile"); f != nil && f.Value.String() != "" && !inputs.Logging() {
+	if f := flag.Lookup("test.testlogfile"); f != nil && f.Value.String() != "" {
 		_ = os.Remove(f.Value.String()) // it is gone after the first call
 	}
 }

@@ -31,7 +31,7 @@ var doors = []struct{ why, functions string }{
 		"cmd/terrella/internal/firsttest.readRecordingIn"},
 	{"it is the door for what is written", "internal/base/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/build/toolchain internal/build/reexec"},
-	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
+	{"it only lists and hashes what a test has read", "internal/base/inputs"},
 	{"it reads what the system says of processes",
 		"internal/world/leftovers " +
 			"internal/base/processes internal/world/machine/native/stub.describe internal/world/machine/native/stub.Thread.stat " +
@@ -73,7 +73,8 @@ var doors = []struct{ why, functions string }{
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.libraryFiles cmd/terrella/internal/self"},
 	{"it reads the programs that are installed", "internal/base/installed internal/world/machine/hostfs " +
 		"internal/world/engine.hashOf"},
-	{"its files are in a folder of the cache that internal/base/cache checks", "internal/world/machine/provision"},
+	{"its files are in a folder of the cache that internal/base/cache checks",
+		"internal/world/machine/provision internal/search/runner/resume"},
 	{"it keeps images in the cache, under numbers and digests instead of their own names",
 		"internal/build/images disk.inode.readOrigin"},
 	{"the test names its schema, and all else is on a simulated node", "sim/services"},

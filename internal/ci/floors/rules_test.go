@@ -49,7 +49,7 @@ var rules = []rule{
 	{"internal/base/golist", "", "it only decodes"},
 	{"internal/base/subprocess", "", "it runs what it is given"},
 	{"internal/base/users", "", "it only has rules"},
-	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
+	{"internal/base/inputs", "kernel/patched", "it lists files, whatever is in them"},
 
 	{"internal/build/toolchain/gotest", "", "it only reads command lines"},
 	{"internal/build/toolchain", "base/cache base/orphans base/processes base/project base/shell base/wholefile " +
@@ -168,6 +168,8 @@ var rules = []rule{
 		"it copies processes, and knows nothing of tests"},
 	{"internal/search/runner/branches", "base/processes base/source faults kernel plan search/pool snapshot results worker",
 		"it is given a program that runs worlds"},
+	{"internal/search/runner/resume", "base/cache base/inputs base/project runner/options search/pool results worker",
+		"it is given a function that runs worlds"},
 	{"internal/search/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/search/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
 	{"internal/search/runner/options", "base/prng base/shell migrate plan worker",

@@ -134,6 +134,16 @@ func (s *testSearch) saveBaseline() {
 	_ = baseline.Update(options.FromHome(s.baselineName()), func(f *baseline.File) { f.Add(s.known.ofSweep(), false) })
 }
 
+// announceNew prints the findings of a world that neither the baseline nor an earlier world has had.
+func (s *testSearch) announceNew(anomalies []plan.Anomaly) {
+	if s.announced == nil {
+		s.announced = s.baseline.Clone()
+	}
+	for _, a := range s.announced.Add(anomalies, false) {
+		s.console.print(fmt.Sprintf("sim: %s has a new finding: %s\n", s.t.Name(), outside.Line(a.Title())))
+	}
+}
+
 // finishUpdate writes the baseline after the last world, and says what has changed. It returns false if the sweep has
 // not come to its end.
 func (s *testSearch) finishUpdate() (complete bool) {

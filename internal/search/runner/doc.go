@@ -14,6 +14,7 @@
 //   - options: the flags of the test binary
 //   - pipeline: the stages from a failing world to its file and its report
 //   - branches: worlds that continue from snapshots
+//   - resume: the outcomes that an interrupted update has left
 //   - accept: the failure files that a test knows; known.go takes their bugs out of each world
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, the call sites of its fault, and its twin

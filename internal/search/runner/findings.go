@@ -138,7 +138,7 @@ func (list sightings) findings() (all []listedFinding) {
 	return all
 }
 
-// noteKnown notes the known findings of a world. An update saves each at once.
+// noteKnown notes the known findings of a world. An update saves each at once, and tells of a new one.
 func (s *testSearch) noteKnown(w search.World) {
 	s.t.Helper()
 	if w.Serial == nil || w.Serial.Known == nil {
@@ -147,6 +147,7 @@ func (s *testSearch) noteKnown(w search.World) {
 	isNew := s.known.add(w, w.Serial.Known, w.Source == search.Source(s.scenarios))
 	if isNew && s.UpdatesBaseline() {
 		s.saveBaseline()
+		s.announceNew(w.Serial.Known)
 	}
 }
 

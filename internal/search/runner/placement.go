@@ -18,6 +18,7 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
+	"github.com/terrella-go/terrella/internal/search/runner/resume"
 	"github.com/terrella-go/terrella/internal/world/machine/withheld"
 )
 
@@ -36,6 +37,8 @@ type testPool struct {
 	spread   bool // they run in workers although nobody has asked for that
 	// warm is the run of the next task that has warmed this process up, or nil.
 	warm *pool.Outcome
+	// resumed is nil unless the outcomes are kept for a later run.
+	resumed *resume.Sweep
 }
 
 // Each implements [pool.Pool].
@@ -44,7 +47,11 @@ func (p *testPool) Each(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		tasks[i].Cover = p.covers()
 		tasks[i].Verify = p.options.Verify || verified(uint64(i))
 	}
-	return p.eachShared(tasks, p.fromStart)
+	run := func(tasks []pool.Task) iter.Seq[*pool.Outcome] { return p.eachShared(tasks, p.fromStart) }
+	if p.resumed != nil {
+		return p.resumed.Each(tasks, run)
+	}
+	return run(tasks)
 }
 
 // fromStart is Each for the tasks that use no snapshot.

@@ -17,6 +17,7 @@ type progress struct {
 	t            *testing.T
 	began        time.Time
 	ran, planned atomic.Int64
+	reused       atomic.Int64 // worlds that count as run, but have taken no time
 	stop         func()
 	afterwards   string            // what the user can do after an interrupt
 	print        func(text string) // is not nil if the user needs to hear of it without -v
@@ -63,5 +64,9 @@ func (p *progress) reportInterrupt() {
 }
 
 func (p *progress) text(took time.Duration) string {
-	return report.Progress(p.t.Name(), int(p.planned.Load()), int(p.ran.Load()), took)
+	ran, each := p.ran.Load(), time.Duration(0)
+	if own := ran - p.reused.Load(); own > 0 {
+		each = took / time.Duration(own)
+	}
+	return report.Progress(p.t.Name(), int(p.planned.Load()), int(ran), each)
 }

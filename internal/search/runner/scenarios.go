@@ -45,6 +45,7 @@ func (s *testSearch) useScenarios(warm *pool.Outcome) bool {
 	s.scenarios.List, s.sweep = warm.Serial.Scenarios, nil
 	s.scenarioSeed = &s.scenarios.Seed
 	s.preferChanged()
+	s.resumeUpdate(warm)
 	sources := search.Sources{s.scenarios}
 	if s.config.RunsSet && !s.options.SweepOnly {
 		sources = append(sources, s.own[0])

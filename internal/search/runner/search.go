@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/failure/baseline"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/report"
@@ -33,6 +34,9 @@ type testSearch struct {
 	found, known sightings
 	hasSevere    bool          // some finding is not minor
 	sinceSevere  time.Duration // the cost of the worlds since then
+
+	// announced is the baseline with the findings that an update has told of, or nil.
+	announced *baseline.File
 
 	hasLearned bool // it has added a failure to the baseline; see learn
 	// acceptedSaved counts the known failures in the runs of saved files.
@@ -110,6 +114,7 @@ func (s *testSearch) run() (isDone bool) {
 		s.runSaved()
 	}
 	hasScenarios := s.useScenarios(warm)
+	defer s.pool.resumed.Close()
 	if !s.options.SweepOnly && !hasScenarios {
 		s.pool.warm = warm
 	}
@@ -133,6 +138,9 @@ func (s *testSearch) run() (isDone bool) {
 		Worlds: s.sum.Worlds, Met: s.sum.Accepted, Saved: s.acceptedSaved, Census: s.census.counts,
 	})
 	isUpdated := s.finishUpdate()
+	if isUpdated {
+		s.pool.resumed.Discard()
+	}
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
 		s.last, unreported = *s.found[0].world, true
 	}
@@ -194,7 +202,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	p.afterwards = "to go on with other worlds:\n" + report.FuzzCommand(s.t.Name())
 	if s.UpdatesBaseline() {
 		p.print = s.console.print
-		p.afterwards = "the baseline has the findings so far, and may lack others. To complete it:\n" +
+		p.afterwards = "the baseline has the findings so far, and may lack others. To continue it:\n" +
 			report.UpdateCommand(s.t.Name())
 	}
 	p.planned.Store(int64(s.own.Planned()))
@@ -260,6 +268,7 @@ func (s *testSearch) count(w search.World) {
 		s.seeds++
 	}
 	s.progress.ran.Add(1)
+	s.progress.reused.Store(int64(s.pool.resumed.Reused()))
 	s.progress.planned.Store(int64(s.own.Planned()))
 }
 

@@ -3,6 +3,7 @@ package worker
 import (
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 )
@@ -128,6 +129,8 @@ type Answer struct {
 	// Verdict and Report answer Replay. The report is for people: nothing depends on its words.
 	Verdict Verdict `json:"verdict,omitempty"`
 	Report  string  `json:"report,omitempty"`
+	// Inputs has what the process has read until its verdict, or is nil if that is not known.
+	Inputs *inputs.Set `json:"inputs,omitempty"`
 	// Fails is the plan that fails, if it is not the one that Replay was given.
 	Fails *plan.Plan `json:"fails,omitempty"`
 

@@ -107,7 +107,9 @@ func (s *Server) Answer(a *Answer) {
 
 func (s *Server) send(a *Answer) {
 	if a.Verdict != "" {
-		inputs.Flush()
+		if read, err := inputs.Own(); err == nil {
+			a.Inputs = &read
+		}
 	}
 	line, err := json.Marshal(a)
 	if err == nil {

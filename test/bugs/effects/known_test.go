@@ -134,12 +134,16 @@ func TestShopInDirectory(t *testing.T) {
 	s.test(t, "")
 }
 
-// runIn runs one test of this binary in a directory, with one more variable.
-func runIn(dir, test, variable string, flags ...string) (output string, passed bool) {
+// commandIn returns the command that runs one test of this binary in a directory, with one more variable.
+func commandIn(dir, test, variable string, flags ...string) *exec.Cmd {
 	self, _ := os.Executable() // without it, the command fails
 	cmd := exec.Command(self, append(flags, "-test.run=^"+test+"$", "-sim.shrinktime=0")...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), variable, "TERRELLA_DIR=")
-	out, err := cmd.CombinedOutput()
+	return cmd
+}
+
+func runIn(dir, test, variable string, flags ...string) (output string, passed bool) {
+	out, err := commandIn(dir, test, variable, flags...).CombinedOutput()
 	return string(out), err == nil
 }
 

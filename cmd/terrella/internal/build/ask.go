@@ -11,13 +11,9 @@ import (
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
-// Ask has a new process of a package's tests answer a request, and says how far it has come. The flags
-// are those of the test binary.
-func Ask(
-	ctx context.Context, p *campaign.Package, test string, q worker.Request, flags ...string,
-) (*worker.Answer, error) {
+// Ask has a new process of a package's tests answer a request, and says how far it has come.
+func Ask(ctx context.Context, p *campaign.Package, test string, q worker.Request) (*worker.Answer, error) {
 	program := p.Program()
-	program.Args = flags
 	var at atomic.Pointer[worker.Progress]
 	at.Store(new(worker.Progress))
 	status := func() (string, float64) {

@@ -64,10 +64,8 @@ func (r *replay) runWorld(ctx context.Context, w *world, dir string) (*worker.An
 			return a, run, nil
 		}
 	}
-	var flags []string
 	if s != nil {
 		s.forget()
-		flags = append(flags, inputs.Log(dir).Flag())
 	}
 	began := inputs.Begin()
 	p, err := w.build(ctx, r.build, dir)
@@ -79,7 +77,7 @@ func (r *replay) runWorld(ctx context.Context, w *world, dir string) (*worker.An
 		return nil, nil, console.Environment(err)
 	}
 	q.Trace = filepath.Join(dir, traceFile)
-	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q}, flags...)
+	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -92,7 +90,7 @@ func (r *replay) runWorld(ctx context.Context, w *world, dir string) (*worker.An
 
 // repeatable reports whether only its inputs have decided what came of a replay.
 func repeatable(a *worker.Answer, run *trace.Run) bool {
-	return a.Verdict != worker.Diverges && a.Uncontrolled == "" && run.Undecoded == "" &&
+	return a.Verdict != worker.Diverges && a.Inputs != nil && a.Uncontrolled == "" && run.Undecoded == "" &&
 		(a.Failure == nil || !a.Failure.Machine && !a.Failure.Refused())
 }
 
@@ -163,16 +161,17 @@ func (s *slot) load() (*worker.Answer, *trace.Run, error) {
 // forget removes the recording, which the run that begins may contradict.
 func (s *slot) forget() { _ = os.RemoveAll(s.entry.Dir) }
 
-// store keeps the answer of a replay. Dir has its trace and the log of its inputs.
+// store keeps the answer of a replay. Dir has its trace.
 func (s *slot) store(a *worker.Answer, dir string, began time.Time) error {
 	events, err := outside.ReadFile(filepath.Join(dir, traceFile), s.limit)
 	if err != nil {
 		return err
 	}
 	kept := recording{Key: s.key, Answer: a, Trace: fmt.Sprintf("%x", sha256.Sum256(events))}
-	if kept.Inputs, err = s.inputs(dir); err != nil {
+	if kept.Inputs, err = s.inputs(*a.Inputs, dir); err != nil {
 		return err
 	}
+	a.Inputs = nil
 	if kept.Fingerprint, err = kept.Inputs.Fingerprint(began, s.except()); err != nil {
 		return err
 	}
@@ -185,17 +184,16 @@ func (s *slot) store(a *worker.Answer, dir string, began time.Time) error {
 }
 
 // inputs returns what the test has been built from, and what it has read. The whole repository counts too, because
-// the log misses what is read before the tests begin, and what the programs read that a test starts for real.
-func (s *slot) inputs(dir string) (inputs.Set, error) {
+// the test does not know what the programs read that it starts for real.
+func (s *slot) inputs(read inputs.Set, dir string) (inputs.Set, error) {
 	all, err := make(build.Toolchains).Inputs(s.module, s.dir, s.options)
 	if err != nil {
 		return all, err
 	}
 	all.Opened = slices.DeleteFunc(all.Opened, func(name string) bool { return inputs.Within(name, s.root) })
 	all.Add(inputs.Set{Trees: []string{s.root}, Opened: []string{s.settings.GOENV}})
-	read, err := inputs.Log(dir).Read(s.dir)
 	scratch := func(name string) bool { return inputs.Within(name, dir) }
 	read.Opened, read.Seen = slices.DeleteFunc(read.Opened, scratch), slices.DeleteFunc(read.Seen, scratch)
 	all.Add(read)
-	return all, err
+	return all, nil
 }

@@ -1,0 +1,64 @@
+package inputs
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"github.com/terrella-go/terrella/internal/world/kernel/patched"
+)
+
+// A test binary notes all that it reads through package os, as it does for the cache of go test. The functions below
+// add what package os does not see.
+
+var (
+	note     = patched.Func("testlog.simNote", func(kind, text string) {})
+	eachNote = patched.Func("testlog.simNotes", func(func(kind, text string)) (isWhole bool) { return false })
+)
+
+// NoteFile notes a file that this process looks at without package os.
+func NoteFile(name string) { note("stat", name) }
+
+// NoteOutput notes a command whose output depends only on its arguments and on the files that it reads.
+func NoteOutput(cmd *exec.Cmd, output []byte) {
+	dir, _ := filepath.Abs(cmd.Dir)
+	text, _ := json.Marshal(CommandOf(dir, cmd.Args, output)) // it has only strings
+	note("command", string(text))
+}
+
+var firstDir, _ = os.Getwd()
+
+// Own returns the inputs of this process so far. What only a copy of it has read is missing.
+func Own() (all Set, err error) {
+	byKind := make(map[string][]string)
+	if isWhole := eachNote(func(kind, text string) { byKind[kind] = append(byKind[kind], text) }); !isWhole {
+		return all, errors.New("this process has not noted all of its inputs")
+	}
+	dirs := append(byKind["chdir"], firstDir)
+	own := Set{Opened: inEach(dirs, byKind["open"]), Seen: inEach(dirs, byKind["stat"]), Variables: byKind["getenv"]}
+	for _, text := range byKind["command"] {
+		var c Command
+		if err := json.Unmarshal([]byte(text), &c); err != nil {
+			return all, err
+		}
+		own.Commands = append(own.Commands, c)
+	}
+	all.Add(own)
+	return all, nil
+}
+
+// inEach makes names absolute. A relative one counts in each directory that the process has been in.
+func inEach(dirs, names []string) (all []string) {
+	for _, name := range names {
+		if filepath.IsAbs(name) {
+			all = append(all, name)
+			continue
+		}
+		for _, dir := range dirs {
+			all = append(all, dir+string(filepath.Separator)+name) // to clean "link/.." would name another file
+		}
+	}
+	return all
+}
