@@ -15,6 +15,9 @@ func (s *testSearch) resumeUpdate(warm *pool.Outcome) {
 	if !s.UpdatesBaseline() || warm.Failure != nil {
 		return
 	}
+	if warm.Serial.Comparison.HasTests() { // existing tests read real files that the process does not note
+		return
+	}
 	// The findings of the baseline make no difference, since an update accepts all.
 	key := []any{s.test.Name, s.test.Call, ownArgs(os.Args[1:], false), s.baseline.Clone().Failures}
 	sweep, err := resume.Open(options.Home, key, warm)

@@ -13,7 +13,8 @@ import (
 func sample(t testing.TB) []string {
 	var b bytes.Buffer
 	for _, one := range []record{
-		{Key: "a", Read: &reading{Digest: "schema"}}, {Key: "b"}, {Key: "c", Read: &reading{Digest: "template"}}, {Key: "d"},
+		{Key: "a", Read: &reading{Digest: "schema"}}, {Key: "b"},
+		{Key: "c", Read: &reading{Digest: "template"}}, {Key: "d"},
 	} {
 		one.Outcome = json.RawMessage(`{"steps":7}`)
 		if err := one.appendTo(&b); err != nil {

@@ -60,7 +60,9 @@ func (w *watch) news() (*reading, error) {
 		return was
 	}
 	files := func(kind string, names []string) []string {
-		return slices.DeleteFunc(names, func(name string) bool { return w.skips(filepath.Clean(name)) || isOld(kind, name) })
+		return slices.DeleteFunc(names, func(name string) bool {
+			return w.skips(filepath.Clean(name)) || isOld(kind, name)
+		})
 	}
 	own.Opened, own.Seen = files("opened", own.Opened), files("seen", own.Seen)
 	own.Variables = slices.DeleteFunc(own.Variables, func(name string) bool { return isOld("variable", name) })
