@@ -36,7 +36,55 @@ func (j *judge) sawOtherCommit(o order, differences []compare.Difference) bool {
 	if slices.ContainsFunc(differences, j.isOthersResponse) || slices.ContainsFunc(differences, j.changesConstant) {
 		return false
 	}
+	if slices.ContainsFunc(differences, func(d compare.Difference) bool { return j.namesOthersRow(o, d) }) {
+		return false
+	}
 	return j.overruled(o, Accepted) == nil
+}
+
+// namesOthersRow reports whether a response has the key of one new row in the place of another's. A counter that can't
+// be moved, such as that of SQLite, gives the same keys in all runs, so they are not followed as ids.
+func (j *judge) namesOthersRow(o order, d compare.Difference) bool {
+	byColumn := newKeys(j.model.WithKeys(j.reference(o.script).Changes[j.stage]))
+	for _, column := range d.Columns {
+		got, want := wordsIn(d.Got.Masked, column), wordsIn(d.Want.Masked, column)
+		onlyGot, onlyWanted := state.Subtract(got, want, strings.Clone), state.Subtract(want, got, strings.Clone)
+		for _, keys := range byColumn {
+			isKey := func(word string) bool { return keys[word] }
+			if slices.ContainsFunc(onlyGot, isKey) && slices.ContainsFunc(onlyWanted, isKey) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func wordsIn(row state.Row, column string) []string {
+	value, _ := row.Value(column)
+	return strings.FieldsFunc(value, separatesValues)
+}
+
+// newKeys returns, for each column of a key, the words that a run has written there. If the key of a table is not
+// known, any column may be it.
+func newKeys(run state.Changes) map[place]map[string]bool {
+	all := make(map[place]map[string]bool)
+	for _, table := range run.Only(state.Stored) {
+		for _, c := range table.Changes {
+			for _, cell := range c.Written() {
+				if len(table.Key) > 0 && !slices.Contains(table.Key, cell.Column) {
+					continue
+				}
+				at := place{table.ID(), cell.Column}
+				if all[at] == nil {
+					all[at] = make(map[string]bool)
+				}
+				for word := range strings.FieldsFuncSeq(cell.Value, separatesValues) {
+					all[at][strings.TrimPrefix(word, table.Name+"-")] = true // SQLite's row 3 is read as tags-3
+				}
+			}
+		}
+	}
+	return all
 }
 
 // changesConstant reports whether a response differs in a field that has one value in all serial orders. The other

@@ -31,6 +31,8 @@ func patient(name string, total int) Response {
 	return successWith(fmt.Sprintf(`{"name": %q, "total": %d}`, name, total))
 }
 
+func tagged(id int) Response { return successWith(fmt.Sprintf(`{"url": "/tags/%d"}`, id)) }
+
 // marking returns a route that gives a state to the stock of mugs, and responds with that state.
 func marking(name, state string) route {
 	return post(name, func(s *shop, _ string) Response {
@@ -55,6 +57,20 @@ var responseRows = []verdictRow{{
 	program: programOf(register), steps: twoValuesAtOnce("register"), end: twoPatients,
 	responses: got(patient("value-1", 2), patient("value-2", 2)),
 	want:      []found{{results.OverlappingResponses, plan.SawAccepted, "response to register.total"}},
+}, {
+	name: "a response must not name the other client's row, even if all runs have the same keys",
+	program: programOf(post("tag", func(s *shop, value string) Response {
+		id := 1
+		for s.has(fmt.Sprint("tags: id=tags-", id)) {
+			id++
+		}
+		s.add(fmt.Sprint("tags: id=tags-", id, " name=", value))
+		return tagged(id)
+	})),
+	steps:     twoValuesAtOnce("tag"),
+	end:       data{stock(10), "tags: id=tags-1 name=value-1", "tags: id=tags-2 name=value-2"},
+	responses: got(tagged(2), tagged(2)),
+	want:      []found{{results.NoSerialOrder, plan.SawAccepted, "response to tag.url"}},
 }, {
 	name:    "a concurrent commit explains no field that is the same in all serial orders",
 	program: programOf(register.responding(func(*shop) Response { return successWith(`{"fee": 49}`) })),
