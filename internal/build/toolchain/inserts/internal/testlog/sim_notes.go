@@ -46,7 +46,7 @@ type simEntry struct {
 	next       *simEntry
 }
 
-const simMaxEntries = 200_000
+const simMaxEntries = 50_000
 
 var (
 	simBuckets [4096]atomic.Pointer[simEntry]
@@ -57,11 +57,11 @@ var (
 func simNote(kind, text string) {
 	runtime_simHold()
 	defer runtime_simRelease()
-	var hash uint
+	hash := uint32(2166136261) // FNV-1a
 	for i := range len(text) {
-		hash = 31*hash + uint(text[i])
+		hash = (hash ^ uint32(text[i])) * 16777619
 	}
-	for bucket := &simBuckets[hash%uint(len(simBuckets))]; simEntries.Load() < simMaxEntries; {
+	for bucket := &simBuckets[hash%uint32(len(simBuckets))]; simEntries.Load() < simMaxEntries; {
 		first := bucket.Load()
 		for e := first; e != nil; e = e.next {
 			if e.kind == kind && e.text == text {
@@ -69,10 +69,15 @@ func simNote(kind, text string) {
 			}
 		}
 		own := string(append([]byte(nil), text...)) // the text may be a part of a world's memory
-		if bucket.CompareAndSwap(first, &simEntry{kind, own, first}) {
-			simEntries.Add(1)
-			return
+		if !bucket.CompareAndSwap(first, &simEntry{kind, own, first}) {
+			continue
 		}
+		if simEntries.Add(1) == simMaxEntries { // a part of the notes is of no use
+			for i := range simBuckets {
+				simBuckets[i].Store(nil)
+			}
+		}
+		return
 	}
 }
 
