@@ -45,7 +45,7 @@ func (j *judge) sawOtherCommit(o order, differences []compare.Difference) bool {
 // namesOthersRow reports whether a response has the key of one new row in the place of another's. A counter that can't
 // be moved, such as that of SQLite, gives the same keys in all runs, so they are not followed as ids.
 func (j *judge) namesOthersRow(o order, d compare.Difference) bool {
-	byColumn := newKeys(j.model.WithKeys(j.reference(o.script).Changes[j.stage]))
+	byColumn := writtenKeys(j.model.WithKeys(j.reference(o.script).Changes[j.stage]))
 	for _, column := range d.Columns {
 		got, want := wordsIn(d.Got.Masked, column), wordsIn(d.Want.Masked, column)
 		onlyGot, onlyWanted := state.Subtract(got, want, strings.Clone), state.Subtract(want, got, strings.Clone)
@@ -64,9 +64,9 @@ func wordsIn(row state.Row, column string) []string {
 	return strings.FieldsFunc(value, separatesValues)
 }
 
-// newKeys returns, for each column of a key, the words that a run has written there. If the key of a table is not
+// writtenKeys returns, for each column of a key, the words that a run has written there. If the key of a table is not
 // known, any column may be it.
-func newKeys(run state.Changes) map[place]map[string]bool {
+func writtenKeys(run state.Changes) map[place]map[string]bool {
 	all := make(map[place]map[string]bool)
 	for _, table := range run.Only(state.Stored) {
 		for _, c := range table.Changes {

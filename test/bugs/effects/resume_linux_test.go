@@ -65,8 +65,8 @@ func (u update) killAfter(worlds int) {
 	}
 }
 
-// finish returns the baseline and the hashes of all worlds, and reports whether the update has continued an earlier one.
-func (u update) finish(variable string) (result string, hasContinued bool) {
+// finish returns the baseline and the hashes of all worlds, and what the update has printed.
+func (u update) finish(variable string) (result, printed string) {
 	out, passed := runIn(u.dir, "TestShopWithSettings", "SETTINGS="+variable, u.flags...)
 	if !passed {
 		u.Fatal(out)
@@ -77,13 +77,20 @@ func (u update) finish(variable string) (result string, hasContinued bool) {
 		u.must(os.Remove(name))
 		result += string(text)
 	}
-	return result, strings.Contains(out, "the update continues after")
+	return result, out
+}
+
+func hasContinued(printed string) bool {
+	return strings.Contains(printed, "the update continues after")
 }
 
 func TestInterruptedUpdateContinues(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	u := newUpdate(t)
-	whole, _ := u.finish("none")
+	whole, printed := u.finish("none")
+	if !strings.Contains(printed, "has a new finding: partial effect") {
+		t.Errorf("the update has not told of its finding:\n%s", printed)
+	}
 	if !strings.Contains(whole, "client error") {
 		t.Fatalf("the baseline lacks the planted bug:\n%s", whole)
 	}
@@ -91,16 +98,16 @@ func TestInterruptedUpdateContinues(t *testing.T) {
 		u.killAfter(worlds)
 	}
 	u.write("keep errors") // as a new checkout does
-	if got, hasContinued := u.finish("none"); got != whole || !hasContinued {
-		t.Errorf("the update has continued: %t, and has left\n%s\nwant\n%s", hasContinued, got, whole)
+	if got, printed := u.finish("none"); got != whole || !hasContinued(printed) {
+		t.Errorf("the update has printed\n%s\nand has left\n%s\nwant\n%s", printed, got, whole)
 	}
 
 	for _, c := range []struct{ file, variable string }{{"drop errors", "none"}, {"keep errors", "drop errors"}} {
 		u.write("keep errors")
 		u.killAfter(20)
 		u.write(c.file)
-		if got, hasContinued := u.finish(c.variable); hasContinued || !strings.Contains(got, "client accepted") {
-			t.Errorf("with the settings %q, the update has continued: %t, and has left\n%s", c, hasContinued, got)
+		if got, printed := u.finish(c.variable); hasContinued(printed) || !strings.Contains(got, "client accepted") {
+			t.Errorf("with the settings %q, the update has printed\n%s\nand has left\n%s", c, printed, got)
 		}
 	}
 }

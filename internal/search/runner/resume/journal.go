@@ -16,7 +16,7 @@ import (
 
 // A record has the outcome of one world, and what its process has read since its previous record.
 type record struct {
-	Read    *reading `json:",omitempty"`
+	Read    *stampedSet `json:",omitempty"`
 	Key     string
 	Outcome json.RawMessage
 }
@@ -33,7 +33,7 @@ func (r record) appendTo(journal io.Writer) error {
 func lineOf(text []byte) []byte { return fmt.Appendf(nil, "%08x %s\n", crc32.ChecksumIEEE(text), text) }
 
 // readJournals returns the outcomes in the journals of a directory, by their keys. It skips what it can't read.
-func readJournals(dir string, holds func(reading) bool) map[string]json.RawMessage {
+func readJournals(dir string, holds func(stampedSet) bool) map[string]json.RawMessage {
 	kept := make(map[string]json.RawMessage)
 	files, _ := os.ReadDir(dir)
 	for _, file := range files {
@@ -46,7 +46,7 @@ func readJournals(dir string, holds func(reading) bool) map[string]json.RawMessa
 }
 
 // readJournal stops at the first record that is damaged, or whose inputs have changed. Later ones depend on those too.
-func readJournal(r io.Reader, holds func(reading) bool) map[string]json.RawMessage {
+func readJournal(r io.Reader, holds func(stampedSet) bool) map[string]json.RawMessage {
 	kept := make(map[string]json.RawMessage)
 	for lines := bufio.NewReader(r); ; {
 		line, _ := lines.ReadBytes('\n') // an incomplete one has a wrong checksum

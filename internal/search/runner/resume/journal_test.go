@@ -13,8 +13,8 @@ import (
 func sample(t testing.TB) []string {
 	var b bytes.Buffer
 	for _, one := range []record{
-		{Key: "a", Read: &reading{Digest: "schema"}}, {Key: "b"},
-		{Key: "c", Read: &reading{Digest: "template"}}, {Key: "d"},
+		{Key: "a", Read: &stampedSet{Digest: "schema"}}, {Key: "b"},
+		{Key: "c", Read: &stampedSet{Digest: "template"}}, {Key: "d"},
 	} {
 		one.Outcome = json.RawMessage(`{"steps":7}`)
 		if err := one.appendTo(&b); err != nil {
@@ -35,7 +35,7 @@ func TestWhichOutcomesAreKept(t *testing.T) {
 		"the first input is edited": {whole, "schema", ""},
 		"a later input is edited":   {whole, "template", "ab"},
 	} {
-		kept := readJournal(strings.NewReader(c.journal), func(r reading) bool { return r.Digest != c.changed })
+		kept := readJournal(strings.NewReader(c.journal), func(r stampedSet) bool { return r.Digest != c.changed })
 		if got := strings.Join(slices.Sorted(maps.Keys(kept)), ""); got != c.want {
 			t.Errorf("%s: it keeps %q; want %q", name, got, c.want)
 		}
@@ -45,7 +45,7 @@ func TestWhichOutcomesAreKept(t *testing.T) {
 func FuzzJournal(f *testing.F) {
 	f.Add(strings.Join(sample(f), ""))
 	f.Fuzz(func(t *testing.T, journal string) {
-		if kept := readJournal(strings.NewReader(journal), func(reading) bool { return false }); len(kept) > 0 {
+		if kept := readJournal(strings.NewReader(journal), func(stampedSet) bool { return false }); len(kept) > 0 {
 			t.Errorf("it keeps %q, although no input is the same", kept)
 		}
 	})

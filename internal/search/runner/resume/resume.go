@@ -135,7 +135,7 @@ func (s *Sweep) keep(key string, o *pool.Outcome) {
 }
 
 func (s *Sweep) write(key string, o results.Outcome) error {
-	read, err := s.watch.news()
+	read, err := s.watch.unrecorded()
 	if err != nil {
 		return err
 	}

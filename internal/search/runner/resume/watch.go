@@ -13,50 +13,54 @@ import (
 	"github.com/terrella-go/terrella/internal/search/runner/options"
 )
 
-// A reading has some inputs of a process, with a digest of what they were.
-type reading struct {
+// A stampedSet has some inputs of a process, with a digest of what they were.
+type stampedSet struct {
 	inputs.Set
 	Digest string
 }
 
 // A watch tells which inputs this process has read, and whether those of another are still the same.
 type watch struct {
-	// These are directories. Saved has the baselines and the failure files of the package.
-	root, saved, cache, temp string
-	told                     map[[2]string]bool // by the kind and the name of an input
+	root     string             // of the repository
+	saved    string             // the directory with the baselines and the failure files of the package
+	scratch  []string           // the cache and the temporary directory
+	recorded map[[2]string]bool // by the kind and the name of an input
 }
 
 func newWatch(dir string) *watch {
-	w := &watch{saved: filepath.Join(dir, options.UsualFolder), told: make(map[[2]string]bool)}
+	w := &watch{saved: filepath.Join(dir, options.UsualFolder), recorded: make(map[[2]string]bool)}
 	w.root = cmp.Or(project.RepositoryRoot(dir), project.ModuleRoot(dir), dir)
-	w.cache, _ = cache.Root() // without one, there is no journal
-	w.temp = filepath.Clean(os.TempDir())
+	cacheDir, _ := cache.Root() // without one, there is no journal
+	w.scratch = []string{cacheDir, filepath.Clean(os.TempDir())}
 	return w
 }
 
-// skips reports whether a file is one that Terrella itself writes. A failure file counts, since a test may accept it.
+// skips reports whether a file lies where Terrella itself writes. A failure file counts, since a test may accept it.
 func (w *watch) skips(name string) bool {
 	switch {
 	case inputs.Within(name, w.saved):
 		return filepath.Ext(name) != ".json"
 	case name == filepath.Dir(w.saved):
 		return true
-	case inputs.Within(name, w.cache):
-		return !inputs.Within(w.root, w.cache) || !inputs.Within(name, w.root)
 	}
-	return inputs.Within(name, w.temp) && !inputs.Within(name, w.root)
+	return slices.ContainsFunc(w.scratch, func(dir string) bool {
+		if inputs.Within(w.root, dir) && inputs.Within(name, w.root) { // the repository itself lies there
+			return false
+		}
+		return inputs.Within(name, dir)
+	})
 }
 
-// news returns the inputs that no earlier call has returned, or nil if there are none.
-func (w *watch) news() (*reading, error) {
+// unrecorded returns the inputs that no earlier call has returned, or nil if there are none.
+func (w *watch) unrecorded() (*stampedSet, error) {
 	own, err := inputs.Own()
 	if err != nil {
 		return nil, err
 	}
-	count := len(w.told)
+	count := len(w.recorded)
 	isOld := func(kind, name string) bool {
-		was := w.told[[2]string{kind, name}]
-		w.told[[2]string{kind, name}] = true
+		was := w.recorded[[2]string{kind, name}]
+		w.recorded[[2]string{kind, name}] = true
 		return was
 	}
 	files := func(kind string, names []string) []string {
@@ -67,17 +71,17 @@ func (w *watch) news() (*reading, error) {
 	own.Opened, own.Seen = files("opened", own.Opened), files("seen", own.Seen)
 	own.Variables = slices.DeleteFunc(own.Variables, func(name string) bool { return isOld("variable", name) })
 	own.Commands = slices.DeleteFunc(own.Commands, func(c inputs.Command) bool { return isOld("command", hashOf(c)) })
-	if len(w.told) == count {
+	if len(w.recorded) == count {
 		return nil, nil
 	}
 	digest, err := own.Digest(w.root, started, w.skips)
-	return &reading{own, digest}, err
+	return &stampedSet{own, digest}, err
 }
 
 // started is about when this process began to read.
 var started = time.Now()
 
-func (w *watch) holds(r reading) bool {
+func (w *watch) holds(r stampedSet) bool {
 	digest, err := r.Set.Digest(w.root, time.Time{}, w.skips)
 	return err == nil && digest == r.Digest
 }
