@@ -108,6 +108,7 @@ var simOffers = []simOffer{
 	{"runtime.simIsStatic", simIsStatic},
 	{"runtime.simEntries", simEntries},
 	{"runtime.simBypasses", &simBypasses},
+	{"runtime.simCodeTable", &simCodeTable},
 	{"runtime.simEnvironment", syscall_runtime_envs},
 }
 

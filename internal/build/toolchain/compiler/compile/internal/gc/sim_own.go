@@ -9,6 +9,7 @@ import (
 	"cmd/compile/internal/ir"
 	"cmd/compile/internal/objw"
 	"cmd/compile/internal/pkginit"
+	"cmd/compile/internal/ssagen"
 	"cmd/compile/internal/staticdata"
 	"cmd/compile/internal/typecheck"
 	"cmd/compile/internal/types"
@@ -23,6 +24,7 @@ import (
 // runtime's simPackage.
 func simTable() {
 	defer simDefineSharings()
+	ssagen.SimDefineEntered()
 	if !pkginit.SimListed() {
 		return
 	}
