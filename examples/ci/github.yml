@@ -9,6 +9,8 @@
 name: terrella
 on:
   pull_request:
+  push:
+    branches: [main] # each pull request starts from the cache of this branch
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
@@ -18,7 +20,7 @@ on:
         default: 60m
 permissions:
   contents: read
-concurrency: terrella-${{ github.event.pull_request.number || 'campaign' }} # one run at a time writes findings.json
+concurrency: terrella-${{ github.event.pull_request.number || github.event_name == 'push' && 'main' || 'campaign' }} # one run at a time writes findings.json
 env:
   # The directory with the go.mod of your tests. That is e2e if terrella init has given them a module of their own.
   MODULE: .
@@ -27,7 +29,7 @@ env:
 
 jobs:
   test:
-    if: github.event_name == 'pull_request'
+    if: github.event_name == 'pull_request' || github.event_name == 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
@@ -62,11 +64,22 @@ jobs:
           $apt update
           $apt install --no-install-recommends $PACKAGES
           $apt autoclean
+      # Only the worlds that a change can affect run. Their outcomes are saved even if the job is cut short, and the next one goes on.
+      - uses: actions/cache/restore@v6
+        with:
+          path: ~/.cache/terrella/sweeps
+          key: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-
       # A sweep begins with the requests whose code has changed. Each new finding gets an annotation at its line.
       - name: Test
         run: |
           cd "$MODULE"
           TERRELLA_SINCE=HEAD^1 TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
+      - uses: actions/cache/save@v6
+        if: always()
+        with:
+          path: ~/.cache/terrella/sweeps
+          key: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -77,7 +90,7 @@ jobs:
           if-no-files-found: ignore
 
   fuzz:
-    if: github.event_name != 'pull_request'
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
@@ -113,7 +126,7 @@ jobs:
 
   triage:
     needs: fuzz
-    if: ${{ !cancelled() && github.event_name != 'pull_request' }}
+    if: ${{ !cancelled() && needs.fuzz.result != 'skipped' }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:

@@ -45,6 +45,9 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 	if o.Baseline == options.IgnoreBaseline && file == "" {
 		command += " -sim.baseline=ignore"
 	}
+	if !o.Prune && o.SweepOnly && file == "" {
+		command += " -sim.prune=false"
+	}
 	if o.Mutate != "" {
 		command += " -sim.mutate=" + shell.Quote(o.Mutate)
 	}

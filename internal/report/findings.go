@@ -69,8 +69,8 @@ func (l List) String() string {
 // Interrupted returns what a search for races says when it is interrupted, since the reports would only come at its
 // end.
 func (l List) Interrupted() string {
-	return "it has " + source.Count(len(l.Findings), "finding") + " so far:\n\n" + l.entries() +
-		"\nFor a report, give such a file to terrella replay. To search again:\n    " + FuzzCommand(l.Test)
+	return "It has " + source.Count(len(l.Findings), "finding") + " so far:\n\n" + l.entries() +
+		"\nFor a report, give such a file to terrella replay. To continue the search:\n    " + FuzzCommand(l.Test)
 }
 
 func (l List) entries() string {

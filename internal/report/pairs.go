@@ -79,6 +79,13 @@ func (s *Serial) Races() results.Races {
 	return r
 }
 
+// CheckedSoFar says which routes a search has checked that has not come to its end.
+func (s *Serial) CheckedSoFar() []string {
+	const routesAndPairs = 2
+	lines := s.linesOfPairs()
+	return lines[:min(routesAndPairs, len(lines))]
+}
+
 // linesOfPairs says which routes of existing tests were checked, and which were not.
 func (s *Serial) linesOfPairs() []string {
 	r := s.Races()

@@ -9,7 +9,7 @@ import (
 // A History is what a world has recorded so far.
 type History struct {
 	Seed     uint64
-	Scenario *Scenario
+	Scenario *Scenario `json:"-"`
 	Began    time.Time
 	Calls    []Call
 	Ending   Ending

@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
@@ -180,9 +181,10 @@ func usualHistory(sc *Scenario) History {
 // Scenarios returns the scenarios that are worth a sweep. Scenarios of one request come first.
 func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
 	return ask(s, func(p *profile) []results.Scenario {
-		l := &lister{Spec: s, profile: p}
+		l := &lister{Spec: s, profile: p, openings: make(map[int][]string)}
 		for _, t := range p.allTrials() {
 			l.add(results.Alone, results.SameRows, t.setup, l.send(t.action, plan.Afterwards))
+			l.openings[t.action] = append(l.openings[t.action], l.list[len(l.list)-1].Opening)
 		}
 		for _, t := range p.allTrials() {
 			if t.works() || t == p.best(t.action) {
@@ -202,6 +204,8 @@ type lister struct {
 	*Spec
 	profile *profile
 	list    []results.Scenario
+	// openings has those of each write alone.
+	openings map[int][]string
 }
 
 func (l *lister) send(action int, start plan.Start) plan.Step {
@@ -271,10 +275,27 @@ func (l *lister) addPairs(t *trial) {
 		default:
 			continue
 		}
-		l.add(results.Race, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Overtaking))
-		l.add(results.Race, overlap, setup, l.send(b, plan.Afterwards), l.send(a, plan.Overtaking))
-		l.add(results.AtOnce, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Together))
+		first := l.describe(results.Race, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Overtaking))
+		second := l.describe(results.Race, overlap, setup, l.send(b, plan.Afterwards), l.send(a, plan.Overtaking))
+		atOnce := l.describe(results.AtOnce, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Together))
+		first.Reverse, second.Reverse = second.Opening, first.Opening
+		if !other.Reads && !l.changeSameTable(a, b) && !(other.Commutes && l.Actions[a].Commutes) {
+			sides := [][]string{l.side(a, b), l.side(b, a)}
+			first.Sides, second.Sides, atOnce.Sides = sides, sides, sides
+		}
+		l.list = append(l.list, first, second, atOnce)
 	}
+}
+
+// side returns the openings of a write, and those of the writes that prepare its data and not the other's.
+func (l *lister) side(own, other int) []string {
+	openings := slices.Clone(l.openings[own])
+	for _, action := range l.profile.best(own).setup {
+		if !slices.Contains(l.profile.best(other).setup, action) {
+			openings = append(openings, l.openings[action]...)
+		}
+	}
+	return openings
 }
 
 func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []int, steps ...plan.Step) {
@@ -330,10 +351,14 @@ func (l *lister) overlap(a, b int) results.Overlap {
 	if a != b && len(union(own, other)) < len(own)+len(other) || a == b && len(own) > 1 {
 		overlap = results.SameTables // one may read what the other writes
 	}
-	for _, d := range p.effects(a) {
-		if p.changes(b, func(t *state.Delta) bool { return t.ID() == d.Table().ID() }) {
-			overlap = results.SameTables
-		}
+	if l.changeSameTable(a, b) {
+		overlap = results.SameTables
 	}
 	return overlap
+}
+
+func (l *lister) changeSameTable(a, b int) bool {
+	return slices.ContainsFunc(l.profile.effects(a), func(d compare.Difference) bool {
+		return l.profile.changes(b, func(t *state.Delta) bool { return t.ID() == d.Table().ID() })
+	})
 }

@@ -9,6 +9,27 @@ import (
 // A worker may be stuck or may have stopped, although all data is right. This file finds the calls by which a world
 // can tell that; see package scenario.
 
+// Suspects are the sites that have behaved like those of a stuck or stopped worker for as long as they were watched.
+type Suspects struct{ Busy, Silent []Site }
+
+// IsEmpty reports whether all workers have proved to be well.
+func (s Suspects) IsEmpty() bool { return len(s.Busy) == 0 && len(s.Silent) == 0 }
+
+// Remaining returns the suspects after a time in which the programs have written from some sites.
+func (s Suspects) Remaining(called []Site) (left Suspects) {
+	for _, site := range s.Busy {
+		if i := slices.IndexFunc(called, func(other Site) bool { return other.Key == site.Key }); i >= 0 {
+			left.Busy = append(left.Busy, called[i])
+		}
+	}
+	for _, poll := range s.Silent {
+		if !slices.ContainsFunc(called, func(other Site) bool { return other.Task == poll.Task }) {
+			left.Silent = append(left.Silent, poll)
+		}
+	}
+	return left
+}
+
 // findWorkers sets the WorkSites and the Polls of a scenario. A job may have work in each round, so a scenario with one
 // gets none.
 func (s *Spec) findWorkers(p *profile, sc *Scenario) {

@@ -11,8 +11,8 @@ import (
 )
 
 // Digest is like [Set.Fingerprint], but is the same for a new checkout in the same place, as another CI job has it. So
-// it goes by the contents of the files below a root, and by the size and the modification time of any other. It has the
-// values of the variables, but no trees, and leaves out the files that skips names.
+// it goes by the contents of files, apart from the large ones outside of a root, whose size and modification time count.
+// It has the values of the variables and what the commands print now, but no trees, and no file that skips names.
 func (s *Set) Digest(root string, began time.Time, skips func(name string) bool) (string, error) {
 	isLeftOut := func(name string) bool {
 		name = filepath.Clean(name)
@@ -39,13 +39,17 @@ func (s *Set) Digest(root string, began time.Time, skips func(name string) bool)
 		fmt.Fprintf(v.sum, "%q %q %t\n", name, value, isSet)
 	}
 	for _, c := range s.Commands {
-		fmt.Fprintln(v.sum, c.Args)
-		v.command(c)
+		output, err := c.run()
+		fmt.Fprintf(v.sum, "%q %q %v\n", c.Args, output, err)
+		if v.err == nil && CommandOf(c.Dir, c.Args, output).Output != c.Output {
+			v.err = fmt.Errorf("the output of %q has changed", c.Args)
+		}
 	}
 	return fmt.Sprintf("%x", v.sum.Sum(nil)), v.err
 }
 
-func (v *survey) describe(name string, byContents bool) {
+func (v *survey) describe(name string, isInRoot bool) {
+	const large = 1 << 20
 	info, err := os.Stat(name)
 	if err != nil {
 		fmt.Fprintln(v.sum, err)
@@ -55,12 +59,21 @@ func (v *survey) describe(name string, byContents bool) {
 	if !info.Mode().IsRegular() {
 		return
 	}
-	if byContents {
+	if isInRoot || info.Size() < large {
 		fmt.Fprintln(v.sum, info.Size(), copyFile(v.sum, name))
 	} else {
 		fmt.Fprintln(v.sum, info.Size(), info.ModTime().UnixNano())
 	}
 	v.check(name, info)
+}
+
+// HasChanged reports whether a regular file has changed since some time.
+func HasChanged(name string, since time.Time) bool {
+	v := survey{began: since}
+	if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+		v.check(name, info)
+	}
+	return v.err != nil
 }
 
 func copyFile(w io.Writer, name string) error {

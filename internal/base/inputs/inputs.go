@@ -7,6 +7,7 @@ package inputs
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os/exec"
 	"slices"
@@ -48,11 +49,15 @@ func CommandOf(dir string, args []string, output []byte) Command {
 
 // same runs the command again, and reports whether it prints what it did.
 func (c Command) same() bool {
+	out, err := c.run()
+	return err == nil && CommandOf(c.Dir, c.Args, out).Output == c.Output
+}
+
+func (c Command) run() (output []byte, _ error) {
 	if len(c.Args) == 0 {
-		return false
+		return nil, errors.New("there is no command")
 	}
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
 	cmd.Dir = c.Dir
-	out, err := cmd.Output()
-	return err == nil && CommandOf(c.Dir, c.Args, out).Output == c.Output
+	return cmd.Output()
 }

@@ -131,7 +131,8 @@ func TestDigest(t *testing.T) {
 		"cp -p repo/.env was && printf two >repo/.env; touch -r was repo/.env": true,
 		"touch repo/new":                   true,
 		"touch missing":                    true,
-		"touch -t 200001010000 bin/server": true,
+		"touch -t 200001010000 bin/server": false,
+		"echo >>bin/server":                true,
 		"echo >compose.yaml":               true,
 	} {
 		t.Run(edit, func(t *testing.T) {

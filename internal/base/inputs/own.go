@@ -31,9 +31,17 @@ func NoteOutput(cmd *exec.Cmd, output []byte) {
 var firstDir, _ = os.Getwd()
 
 // Own returns the inputs of this process so far. What only a copy of it has read is missing.
-func Own() (all Set, err error) {
+func Own() (Set, error) { return OwnExcept(func(string) bool { return false }) }
+
+// OwnExcept is like [Own], but may leave out the files that skips names. That saves time if there are many.
+func OwnExcept(skips func(name string) bool) (all Set, err error) {
 	byKind := make(map[string][]string)
-	if isWhole := eachNote(func(kind, text string) { byKind[kind] = append(byKind[kind], text) }); !isWhole {
+	isWhole := eachNote(func(kind, text string) {
+		if isFile := kind == "open" || kind == "stat"; !isFile || !filepath.IsAbs(text) || !skips(text) {
+			byKind[kind] = append(byKind[kind], text)
+		}
+	})
+	if !isWhole {
 		return all, errors.New("this process has not noted all of its inputs")
 	}
 	dirs := append(byKind["chdir"], firstDir)

@@ -74,7 +74,7 @@ var doors = []struct{ why, functions string }{
 	{"it reads the programs that are installed", "internal/base/installed internal/world/machine/hostfs " +
 		"internal/world/engine.hashOf"},
 	{"its files are in a folder of the cache that internal/base/cache checks",
-		"internal/world/machine/provision internal/search/runner/resume"},
+		"internal/world/machine/provision internal/search/runner/reuse"},
 	{"it keeps images in the cache, under numbers and digests instead of their own names",
 		"internal/build/images disk.inode.readOrigin"},
 	{"the test names its schema, and all else is on a simulated node", "sim/services"},

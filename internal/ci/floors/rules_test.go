@@ -114,7 +114,8 @@ var rules = []rule{
 	{"internal/world/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
 		"it runs one machine, and no test"},
 
-	{"internal/world/faults", "base/outside base/prng base/source clock disk hooks/site kernel kernel/turn net trace",
+	{"internal/world/footprint", "", "it only reads statements"},
+	{"internal/world/faults", "base/outside base/prng base/source clock disk footprint hooks/site kernel kernel/turn net trace",
 		"a fault is text, and what it does to a cluster"},
 	{"internal/failure/plan", "base/outside base/source base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
@@ -123,7 +124,7 @@ var rules = []rule{
 	{"internal/setup/explore", "base/outside base/protocol base/source requests serial/state",
 		"it is given a system, in a world or outside of one"},
 	{"internal/stack/stackplan", "", "it is what sim/compose and the command have in common"},
-	{"internal/failure/results", "base/outside base/source faults plan", "it is plain data, from any process"},
+	{"internal/failure/results", "base/inputs base/outside base/source faults plan", "it is plain data, from any process"},
 	{"internal/search/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel plan results",
 		"it is what processes have in common"},
 	{"internal/failure/migrate", "base/outside base/source faults plan samebug results", "it gives stored failures today's form"},
@@ -159,7 +160,8 @@ var rules = []rule{
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/report/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
-	{"internal/search/sweep", "base/prng base/source faults plan search/pool results worker", "it is given a pool"},
+	{"internal/search/sweep", "base/prng base/source faults footprint plan search/pool results worker",
+		"it is given a pool"},
 	{"internal/failure/baseline", "base/outside base/wholefile plan results samebug", "tests and commands both read it"},
 	{"internal/failure/samebug", "base/source faults plan trace results", "it compares failures, whoever has found them"},
 	{"internal/report/cover", "base/outside base/source base/wholefile faults hooks/site results",
@@ -168,8 +170,8 @@ var rules = []rule{
 		"it copies processes, and knows nothing of tests"},
 	{"internal/search/runner/branches", "base/processes base/source faults kernel plan search/pool snapshot results worker",
 		"it is given a program that runs worlds"},
-	{"internal/search/runner/resume", "base/cache base/inputs base/project runner/options search/pool results worker",
-		"it is given a function that runs worlds"},
+	{"internal/search/runner/reuse", "base/cache base/inputs base/project kernel runner/options results",
+		"it keeps values with their basis, and runs no world"},
 	{"internal/search/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/search/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
 	{"internal/search/runner/options", "base/prng base/shell migrate plan worker",
@@ -207,7 +209,7 @@ var rules = []rule{
 		"machine machine/provision net trace sim control image stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
 		"sim/services/internal/bson sim/services/internal/expiry sim/services/internal/scram " +
-		"sim/services/internal/tools requests serial/state",
+		"sim/services/internal/tools footprint requests serial/state",
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults " +
 		"hooks kernel reexec reexec/link sim stackplan control docker image " +
@@ -218,7 +220,7 @@ var rules = []rule{
 	{"sim/workload", "base/source base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
 		"requests sim control probe serial/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
-	{"internal/serial/scenario", "api base/source faults kernel plan serial serial/compare serial/state " +
+	{"internal/serial/scenario", "api base/source faults footprint kernel plan serial serial/compare serial/state " +
 		"serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
 	{"internal/serial/overlap", "api base/secrets base/shell base/source faults hooks/site kernel " +
@@ -234,7 +236,7 @@ var rules = []rule{
 	{"internal/stack/image", "base/installed base/outside base/shell base/users disk hooks images machine " +
 		"machine/native/stub reexec sim control stack",
 		"it is what services and compose have in common"},
-	{"internal/world/control", "api base/users faults hooks hooks/site serial serial/state trace",
+	{"internal/world/control", "api base/users faults footprint hooks hooks/site serial serial/state trace",
 		"the engine implements it for the packages below sim, so it knows none of them"},
 	{"internal/world/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
 	{"internal/world/node", "api base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +
@@ -247,7 +249,7 @@ var rules = []rule{
 		"place quote trace results", "it only looks on, and changes no run"},
 	{"internal/world/hooks/props", "", "production code imports it"},
 	{"internal/world/api", "clock disk kernel net trace", "a binary without the engine compiles it"},
-	{"internal/world/engine", product + " api clock disk net container control node place record serial/sqlite",
+	{"internal/world/engine", product + " api clock disk net container control footprint node place record serial/sqlite",
 		"it puts a world together"},
 	{"sim", "api clock disk engine kernel net reexec trace", "it is a thin API, and only a build tag links its engine"},
 	{"internal/build/existing", "base/source hooks kernel/patched reexec sim sim/compose results worker",

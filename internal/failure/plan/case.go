@@ -35,6 +35,8 @@ type Case struct {
 	Ops    []Op
 	// Scenario is for a test with workload.Serial. If it is nil, the seed chooses one.
 	Scenario *Scenario `json:",omitempty"`
+	// Quiet turns off the housekeeping of servers, such as PostgreSQL's autovacuum, unless the test has set that up.
+	Quiet bool `json:",omitempty"`
 	// Redraw, if it is not 0, re-draws the schedule from step RedrawFrom on: all that goroutines
 	// decide. What is keyed by what it is about, the fate of a packet or of what a crash finds
 	// unsynced, stays.

@@ -123,6 +123,8 @@ type Plan struct {
 	Operations *[]Op `json:"operations,omitempty"`
 	// Scenario has the requests of workload.Serial; without it they are drawn from the seed.
 	Scenario *StoredScenario `json:"scenario,omitempty"`
+	// Quiet says that servers do no housekeeping.
+	Quiet bool `json:"quiet,omitempty"`
 	// Images has the digests of the container images that run, by name.
 	Images map[string]string `json:"images,omitempty"`
 }
@@ -233,7 +235,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // PlanOf returns a case as a file has it.
 func PlanOf(c Case) Plan {
 	p := Plan{Seed: Number(c.Seed), Luck: Number(c.Luck), Script: c.Script, Images: c.Images, Scenario: c.Scenario.stored()}
-	p.Start = storedStart(c.Start)
+	p.Start, p.Quiet = storedStart(c.Start), c.Quiet
 	p.Redraw, p.RedrawFrom, p.Preemptions = Number(c.Redraw), c.RedrawFrom, c.Preemptions()
 	if c.FIFO {
 		p.Schedule = "fifo"
@@ -265,7 +267,7 @@ const (
 // Case returns what a file's plan says.
 func (p *Plan) Case() (Case, error) {
 	c := Case{Seed: uint64(p.Seed), Luck: uint64(p.Luck), Script: p.Script, Images: p.Images}
-	c.Start = startOfCase(p.Start)
+	c.Start, c.Quiet = startOfCase(p.Start), p.Quiet
 	scenario, err := p.Scenario.scenario()
 	if err != nil {
 		return c, err

@@ -32,6 +32,15 @@ func (o *Outcome) Cost() time.Duration {
 	return worldCost + time.Duration(o.Steps)*stepCost + o.realWork() + o.checkerWork()
 }
 
+// CostInSweep is the cost of a world that shares its beginning with many others. That part counts a quarter, since
+// snapshots save most of it.
+func (o *Outcome) CostInSweep() time.Duration {
+	if o.Serial == nil {
+		return o.Cost()
+	}
+	return o.Cost() - o.Serial.Beginning*3/4
+}
+
 // Computation returns roughly how long the program of a run has computed, which its steps don't show. It is counted
 // like [Outcome.Cost].
 func (o *Outcome) Computation() time.Duration {

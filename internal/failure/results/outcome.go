@@ -1,8 +1,10 @@
 package results
 
 import (
+	"encoding/json"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
@@ -83,6 +85,8 @@ type Outcome struct {
 	Hits   []faults.Hit   `json:"hits,omitempty"`
 	// Serial is nil unless the test uses workload.Serial.
 	Serial *Serial `json:"serial,omitempty"`
+	// Basis answers Options.NotesBasis. It is nil if more than that has decided the outcome.
+	Basis *Basis `json:"basis,omitempty"`
 	// Stormy says that the test has a storm, so that a sweep has faults to try.
 	Stormy bool `json:"stormy,omitempty"`
 	// HasVersions says that a storm names versions to upgrade to.
@@ -114,6 +118,16 @@ type Outcome struct {
 	Fit Fit `json:"fit,omitzero"`
 	// Met are the events that the last faults before the failure have met, if Options.RecordTriggers is set.
 	Met []plan.Met `json:"met,omitempty"`
+}
+
+// A Basis is all that has decided a world, apart from its task.
+type Basis struct {
+	// Functions are those that it has entered, as a kernel.Functions.
+	Functions []byte `json:"functions"`
+	// Inputs has the files and variables that its process has read.
+	Inputs inputs.Set `json:"inputs,omitzero"`
+	// Transcript has what the world has learnt from its references.
+	Transcript json.RawMessage `json:"transcript,omitempty"`
 }
 
 // Handlers are the branches of one file that handle errors, in the functions that a world has run.

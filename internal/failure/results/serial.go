@@ -51,7 +51,7 @@ func Broader(property string) string {
 
 // Serial is what a world of workload.Serial adds to its outcome.
 type Serial struct {
-	// Scenarios and Comparison are the same in all worlds of a test.
+	// Scenarios and Comparison are the same in all worlds of a test. The worlds of a sweep leave out the former.
 	Scenarios  []Scenario  `json:"scenarios,omitempty"`
 	Comparison *Comparison `json:"comparison,omitempty"`
 	// Warnings are sentences on what has excused a difference in this world.
@@ -64,6 +64,12 @@ type Serial struct {
 	Known []plan.Anomaly `json:"known,omitempty"`
 	// Advice is for the world's failure.
 	Advice Advice `json:"advice,omitzero"`
+	// Beginning is the cost of the world until its first step.
+	Beginning time.Duration `json:"beginning,omitempty"`
+	// Ending is the same for worlds that are equal before their final requests, or is 0. SharesEnding says that this
+	// world has stopped there, because such a world has passed.
+	Ending       uint64 `json:"ending,omitempty"`
+	SharesEnding bool   `json:"sharesEnding,omitempty"`
 	// LeftOut is a sentence on why the world's requests, which come from an existing test, could not overlap.
 	LeftOut string `json:"leftOut,omitempty"`
 }
@@ -96,6 +102,11 @@ type Scenario struct {
 	// Code is the same for scenarios that differ only in the data of their requests, and share it in the same way.
 	Code    string  `json:"code"`
 	Overlap Overlap `json:"overlap,omitempty"`
+	// Sides is set for two writes that need not overlap unless they conflict. It has the openings that show what each of
+	// them touches, together with the requests that prepare its data and not the other's.
+	Sides [][]string `json:"sides,omitempty"`
+	// Reverse is set for a race of two different requests. It is the opening in which the other one comes first.
+	Reverse string `json:"reverse,omitempty"`
 	// Settle is how long the work of a request takes at most.
 	Settle time.Duration `json:"settle"`
 	// Pair numbers the scenarios with the same requests of an existing test, from 1. A spare one is swept only if all

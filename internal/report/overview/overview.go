@@ -19,7 +19,9 @@ type Test struct {
 	Package, Name string
 	// Failed says that the test has failed, by a finding or otherwise.
 	Failed bool
-	Rows   []Row
+	// IsUnfinished says that the search was still running, or was cut short.
+	IsUnfinished bool
+	Rows         []Row
 	// Entries has the new findings first.
 	Entries []Entry
 	// Notes are the lines that say what was compared, and what was not.
@@ -77,6 +79,8 @@ func (t *Test) Verdict() string {
 	text := "passed"
 	if t.Failed {
 		text = "failed"
+	} else if t.IsUnfinished {
+		text = "has not come to its end"
 	}
 	if fresh := len(t.Entries) - known; fresh > 0 {
 		text += " with " + source.Count(fresh, "new finding")

@@ -39,7 +39,7 @@ func (t *Test) WritePage(to io.Writer) error {
 	p.WriteString(head + "<style>\n" + style + "</style>\n")
 	p.add("<title>%s</title>", t.Name)
 	class := "good"
-	if t.Failed {
+	if t.Failed || t.IsUnfinished {
 		class = "bad"
 	}
 	p.add(`<h1>%s <span class="%s">%s</span></h1>`, t.Name, class, t.Verdict())

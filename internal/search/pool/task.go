@@ -45,6 +45,8 @@ type Outcome struct {
 	Effort time.Duration
 	// Said is what the worker has printed that ran this world alone.
 	Said string
+	// IsReused says that an earlier run of the test has run the world.
+	IsReused bool
 	// Died says that the process has ended before the world did.
 	Died bool
 }

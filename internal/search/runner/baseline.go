@@ -124,6 +124,11 @@ func (s *testSearch) hasSought(a plan.Anomaly) bool {
 
 // sweptAll reports whether the complete sweep of workload.Serial has run, and can be believed.
 func (s *testSearch) sweptAll() bool {
+	return s.sweptShard() && !s.options.Shard.IsPart()
+}
+
+// sweptShard is sweptAll for the part of the sweep that this run takes.
+func (s *testSearch) sweptShard() bool {
 	return s.scenarios != nil && s.scenarios.IsComplete() && !s.host.branches.Distrusted()
 }
 
@@ -176,13 +181,13 @@ func (s *testSearch) finishUpdate() (complete bool) {
 		u.Dropped = append(u.Dropped, e.Anomaly)
 	}
 	for _, a := range written.Findings() {
-		if !samebug.Shows(s.known.all(), a) {
+		if !samebug.Shows(s.known.all(), a) && !s.options.Shard.IsPart() {
 			u.Unmet = append(u.Unmet, a)
 		}
 	}
 	s.baseline = written
 	s.Warn(u.String())
-	return s.sweptAll()
+	return s.sweptShard()
 }
 
 // workingRequests returns the list for a new baseline, and a sentence for each request that only the old one has.

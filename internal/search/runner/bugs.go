@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/runner/options"
 	"github.com/terrella-go/terrella/internal/search/runner/pipeline"
 )
 
@@ -53,6 +54,10 @@ func (s *testSearch) triage(w search.World) (goOn bool) {
 	return s.options.KeepGoing && len(s.bugs) < search.MaxBugs && !s.host.Late()
 }
 
+// oneFaultShare says which part of the usual budget goes into a failure that a sweep of workload.Serial has found with
+// one fault. There is little to leave out.
+const oneFaultShare = 5
+
 // investigate takes a failing world through the pipeline. It adds a bug, or returns the accepted file that
 // covers the failure.
 func (s *testSearch) investigate(w search.World) (acceptedBy string) {
@@ -60,6 +65,9 @@ func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 	q := s.request(w.Outcome)
 	q.Rarity, q.Avoid = w.Rarity(), s.knownBugs().Windows(w.Failure)
 	q.Findings = samebug.Findings(s.found.all())
+	if w.Source == search.Source(s.scenarios) && len(w.Case.Faults) <= 1 && q.Budget == options.ShrinkTime {
+		q.Budget /= oneFaultShare
+	}
 	result := s.runPipeline(q)
 	if result.Location.AcceptedBy != "" {
 		return result.Location.AcceptedBy
@@ -72,7 +80,7 @@ func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 		b.Anomalies = file.Anomalies
 	}
 	s.bugs = append(s.bugs, b)
-	s.keepFindings()
+	s.writeInterim()
 	if s.host.Interrupted() {
 		fmt.Printf("--- FAIL: %s\n%s\nFAIL\n", s.t.Name(), b.report)
 		if s.isOfSuite() {

@@ -14,11 +14,12 @@ import (
 	"github.com/terrella-go/terrella/internal/search"
 )
 
-// A test with workload.Serial does not end at its first finding. It goes on for a while, and then explains the most
-// severe finding, and lists all.
+// A test with workload.Serial does not end at its first finding, since a graver one may follow. It prints that finding,
+// goes on for a while, and then explains the most severe one, and lists all.
 
-// graceShare says which part of its budget a sweep gets after its first finding that is not minor.
-const graceShare = 3
+// A sweep gets a fifth of its budget after a finding that is not minor. It gets a fiftieth after a loss or an outage,
+// which no other finding is likely to displace.
+const graceShare, graceShareAfterLoss = 5, 50
 
 // sightings are the worlds that have had anomalies.
 type sightings []sighting
@@ -165,15 +166,48 @@ func isSevere(w search.World) bool {
 	return !w.Serial.Advice.Minor && slices.ContainsFunc(w.Failure.Anomalies, showsDamage)
 }
 
+// graceAfter returns how long the sweep may go on after a severe finding.
+func graceAfter(w search.World) time.Duration {
+	isLoss := func(a plan.Anomaly) bool { return samebug.HarmOf(a) <= samebug.Loss }
+	if w.Serial.Advice.Ignore == nil && slices.ContainsFunc(w.Failure.Anomalies, isLoss) {
+		return usualBudget() / graceShareAfterLoss
+	}
+	return usualBudget() / graceShare
+}
+
 // collect notes a finding, and tells the user at once of the first one, and of the first that is not minor.
 func (s *testSearch) collect(w search.World) {
-	isFirst, severe := s.found == nil, isSevere(w)
-	if s.found.add(w, w.Failure.Anomalies, false) && s.isOfSuite() {
-		s.investigateAtOnce()
-	} else if (isFirst || severe && !s.hasSevere) && !s.seeksPlanted() {
-		s.console.Found(w.Outcome)
+	isFirst, isFirstSevere := s.found == nil, isSevere(w) && !s.hasSevere
+	if isFirstSevere {
+		s.hasSevere, s.grace = true, graceAfter(w)
+	} else if isSevere(w) {
+		s.grace = min(s.grace, graceAfter(w))
 	}
-	s.hasSevere = s.hasSevere || severe
+	isNew := s.found.add(w, w.Failure.Anomalies, false)
+	switch {
+	case isNew && s.isOfSuite():
+		s.investigateAtOnce()
+	case (isFirst || isFirstSevere) && !s.seeksPlanted():
+		s.console.Found(w.Outcome)
+		s.explainAtOnce(w)
+	}
+}
+
+// explainAtOnce prints the report of a world as it was found, unless the final report will follow soon.
+func (s *testSearch) explainAtOnce(w search.World) {
+	const soon = 5 * time.Second
+	left := time.Duration(s.own.Planned()-s.sum.Worlds) * w.CostInSweep()
+	if s.hasSevere && !s.options.KeepGoing {
+		left = min(left, s.grace)
+	}
+	if left < soon || s.hasSevere && s.options.Since != "" {
+		return
+	}
+	defer s.console.endStages()
+	if told := s.pipeline.Explain(w.Outcome).Story; told != nil { // so a second run has failed too
+		s.console.print("\n" + report.Failure(w.Outcome, told, report.Screen) +
+			"\nsim: " + s.t.Name() + " goes on to look for graver findings\n")
+	}
 }
 
 // hasSeenEnough reports after each world whether the search ends because of its findings. With -sim.since it ends at
@@ -182,8 +216,8 @@ func (s *testSearch) hasSeenEnough(w search.World) bool {
 	if !s.hasSevere || s.options.KeepGoing {
 		return false
 	}
-	s.sinceSevere += w.Cost()
-	return s.sinceSevere >= usualBudget()/graceShare || s.options.Since != ""
+	s.grace -= w.Cost()
+	return s.grace <= 0 || s.options.Since != ""
 }
 
 // usualBudget returns the budget of a sweep that nobody has asked to be complete.
@@ -220,7 +254,7 @@ func (s *testSearch) findingsSoFar() report.List {
 	list := report.List{
 		Test: s.t.Name(), Worlds: s.sum.Worlds, Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing,
 	}
-	list.IsPartial = s.scenarios == nil || !s.scenarios.IsComplete()
+	list.IsPartial = s.scenarios == nil || !s.scenarios.IsComplete() || s.options.Shard.IsPart()
 	for _, f := range s.found.findings() {
 		if b := s.bugOf(f.Anomaly); b != nil {
 			f.File = b.file

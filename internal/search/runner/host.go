@@ -112,6 +112,14 @@ func (h *host) once(t pool.Task) *pool.Outcome {
 	return o
 }
 
+// confirms is [Program.Confirms], which may have to run references.
+func (h *host) confirms(c plan.Case, transcript []byte) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	defer h.around.restore()
+	return h.program.Confirms(c, transcript)
+}
+
 func (h *host) RunUntil(ctx context.Context, t pool.Task) *pool.Outcome {
 	if h.fresh {
 		return h.test.RunFresh(ctx, t)

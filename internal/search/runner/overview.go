@@ -33,13 +33,8 @@ func (s *testSearch) writeOverview() {
 	if s.options.Overview == "" || s.comparison() == nil {
 		return
 	}
-	name := strings.TrimSuffix(filepath.Base(s.baselineName()), ".baseline")
-	within := filepath.Join(filepath.FromSlash(outside.TestFolder(source.TestPackage()+"/"+s.t.Name())), "..", name)
-	dir := filepath.Join(options.FromHome(s.options.Overview), within)
-	t := &overview.Test{
-		Package: source.TestPackage(), Name: s.t.Name(), Failed: s.bugs != nil, Rows: s.overviewRows(),
-		Notes: s.describeScenarios(true), Directory: filepath.ToSlash(within), Artifacts: artifactsAddress(),
-	}
+	t, dir := s.newOverview()
+	t.IsUnfinished = s.scenarios != nil && s.scenarios.TimedOut()
 	var err error
 	var annotations []github.Annotation
 	for i, e := range s.overviewEntries() {
@@ -70,6 +65,26 @@ func (s *testSearch) writeOverview() {
 	s.Warn("for the overview, open " + (&url.URL{Scheme: "file", Path: filepath.ToSlash(page)}).String())
 }
 
+// newOverview returns the overview without its entries, and its directory.
+func (s *testSearch) newOverview() (_ *overview.Test, dir string) {
+	name := strings.TrimSuffix(filepath.Base(s.baselineName()), ".baseline")
+	within := filepath.Join(filepath.FromSlash(outside.TestFolder(source.TestPackage()+"/"+s.t.Name())), "..", name)
+	return &overview.Test{
+		Package: source.TestPackage(), Name: s.t.Name(), Failed: s.bugs != nil, Rows: s.overviewRows(),
+		Notes: s.describeScenarios(true), Directory: filepath.ToSlash(within), Artifacts: artifactsAddress(),
+	}, filepath.Join(options.FromHome(s.options.Overview), within)
+}
+
+// writeInterimOverview writes the page of a search that is under way, which has no reports yet.
+func (s *testSearch) writeInterimOverview() {
+	if s.options.Overview == "" {
+		return
+	}
+	t, dir := s.newOverview()
+	t.IsUnfinished, t.Entries = true, s.overviewEntries()
+	_ = wholefile.WriteBy(filepath.Join(dir, "index.html"), t.WritePage) // writeOverview reports any error
+}
+
 // comparison returns what a test with workload.Serial compares, or nil for any other test.
 func (s *testSearch) comparison() *results.Comparison {
 	if s.sum.Serial.Comparison == nil && s.found != nil { // a saved failure has ended the test
@@ -83,7 +98,8 @@ func (s *testSearch) overviewRows() (rows []overview.Row) {
 		row := overview.Row{Subject: subject}
 		if s.scenarios != nil {
 			p := s.scenarios.Progress(subject.Name)
-			row.Ran, row.Planned, row.IsComplete = p.Ran, p.Planned, s.scenarios.IsComplete() && !p.Stopped
+			row.Ran, row.Planned = p.Ran, p.Planned
+			row.IsComplete = s.scenarios.IsComplete() && !p.Stopped && !s.options.Shard.IsPart()
 		}
 		rows = append(rows, row)
 	}
@@ -95,7 +111,11 @@ func (s *testSearch) overviewEntries() (entries []overview.Entry) {
 		entries = append(entries, overview.Entry{Anomaly: f.Anomaly, Met: true})
 	}
 	bySeverity := func(a, b baseline.Entry) int { return samebug.BySeverity(a.Anomaly, b.Anomaly) }
-	for _, e := range slices.SortedFunc(slices.Values(s.baseline.Clone().Entries), bySeverity) {
+	known := s.baseline.Clone()
+	if s.UpdatesBaseline() { // it may be under way
+		known.Add(s.known.ofSweep(), false)
+	}
+	for _, e := range slices.SortedFunc(slices.Values(known.Entries), bySeverity) {
 		isMet := samebug.Shows(s.known.all(), e.Anomaly)
 		entries = append(entries, overview.Entry{Anomaly: e.Anomaly, Known: true, Met: isMet, Comments: e.Comments})
 	}

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/build/reexec"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
-	"github.com/terrella-go/terrella/internal/search/runner/resume"
 	"github.com/terrella-go/terrella/internal/world/machine/withheld"
 )
 
@@ -37,8 +37,8 @@ type testPool struct {
 	spread   bool // they run in workers although nobody has asked for that
 	// warm is the run of the next task that has warmed this process up, or nil.
 	warm *pool.Outcome
-	// resumed is nil unless the outcomes are kept for a later run.
-	resumed *resume.Sweep
+	// comparison is nil unless the outcomes of a sweep are kept for later runs. It is the one that they all have.
+	comparison *results.Comparison
 }
 
 // Each implements [pool.Pool].
@@ -48,8 +48,8 @@ func (p *testPool) Each(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		tasks[i].Verify = p.options.Verify || verified(uint64(i))
 	}
 	run := func(tasks []pool.Task) iter.Seq[*pool.Outcome] { return p.eachShared(tasks, p.fromStart) }
-	if p.resumed != nil {
-		return p.resumed.Each(tasks, run)
+	if p.comparison != nil && len(tasks) > 0 && tasks[0].SharesBeginning && tasks[0].Scenario != nil {
+		return p.eachOrKept(tasks, run)
 	}
 	return run(tasks)
 }

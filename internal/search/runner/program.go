@@ -16,6 +16,8 @@ type Program interface {
 	branches.Program
 	// Run runs the world of a case.
 	Run(c plan.Case, how worker.Options) *pool.Outcome
+	// Confirms reports whether the references of a case still answer as in the transcript of a results.Basis.
+	Confirms(c plan.Case, transcript []byte) bool
 	// Want has a failure fail the worlds from now on, also if they accept its kind.
 	Want(f *results.Failure)
 	// Simplify looks for simpler values in place of those that a failing case has drawn. It asks

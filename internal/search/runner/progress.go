@@ -15,12 +15,12 @@ import (
 // interrupt ends the tests.
 type progress struct {
 	t            *testing.T
-	began        time.Time
 	ran, planned atomic.Int64
-	reused       atomic.Int64 // worlds that count as run, but have taken no time
-	stop         func()
-	afterwards   string            // what the user can do after an interrupt
-	print        func(text string) // is not nil if the user needs to hear of it without -v
+	// history has how many had run at each tick so far. Only watch uses it.
+	history    []int64
+	stop       func()
+	afterwards atomic.Value      // the text on what the user can do after an interrupt
+	print      func(text string) // is not nil if the user needs to hear of it without -v
 }
 
 // interruptsAfter is when a test begins to heed interrupts. Most tests are over by then.
@@ -39,16 +39,14 @@ func (p *progress) watch(ended <-chan struct{}) {
 		signal.Notify(interrupts, os.Interrupt)
 	}
 	defer signal.Stop(interrupts)
-	for pause := signOfLife / 3; ; pause = signOfLife { // the first line comes early, since it says how long is left
+	ticks := time.NewTicker(progressTick)
+	defer ticks.Stop()
+	for {
 		select {
 		case <-ended:
 			return
-		case <-time.After(pause):
-			if testing.Verbose() {
-				fmt.Fprintln(p.t.Output(), p.text(time.Since(p.began)))
-			} else if p.print != nil {
-				p.print(p.text(time.Since(p.began)) + "\n")
-			}
+		case <-ticks.C:
+			p.tick()
 		case s := <-interrupts:
 			p.reportInterrupt()
 			signal.Stop(interrupts)
@@ -59,14 +57,36 @@ func (p *progress) watch(ended <-chan struct{}) {
 	}
 }
 
-func (p *progress) reportInterrupt() {
-	fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; %s\n", p.text(0), p.afterwards)
+const progressTick = time.Second
+
+func (p *progress) tick() {
+	p.history = append(p.history, p.ran.Load())
+	if time.Duration(len(p.history))*progressTick%signOfLife != signOfLife/3 { // the first line comes early
+		return
+	}
+	if testing.Verbose() {
+		fmt.Fprintln(p.t.Output(), p.text(pace(p.history)))
+	} else if p.print != nil {
+		p.print(p.text(pace(p.history)) + "\n")
+	}
 }
 
-func (p *progress) text(took time.Duration) string {
-	ran, each := p.ran.Load(), time.Duration(0)
-	if own := ran - p.reused.Load(); own > 0 {
-		each = took / time.Duration(own)
+// pace returns how long a world takes, given how many had run at each tick. It goes by the second half of the time, since
+// the first worlds wait for their references, or come from the cache. It returns 0 if too few have run to tell.
+func pace(history []int64) time.Duration {
+	const fewest = 8
+	half := (len(history) - 1) / 2
+	worlds := history[len(history)-1] - history[half]
+	if worlds < fewest {
+		return 0
 	}
-	return report.Progress(p.t.Name(), int(p.planned.Load()), int(ran), each)
+	return time.Duration(len(history)-1-half) * progressTick / time.Duration(worlds)
+}
+
+func (p *progress) reportInterrupt() {
+	fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; %s\n", p.text(0), p.afterwards.Load())
+}
+
+func (p *progress) text(each time.Duration) string {
+	return report.Progress(p.t.Name(), int(p.planned.Load()), int(p.ran.Load()), each)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/options"
 	"github.com/terrella-go/terrella/internal/search/runner/pipeline"
+	"github.com/terrella-go/terrella/internal/search/runner/reuse"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/snapshot"
 )
@@ -35,6 +36,9 @@ type Runner struct {
 	scenarioSeed *uint64        // of the sweep of workload.Serial, or nil
 	baseline     *baseline.File // may be nil
 	added        []string       // the failure files that this run has listed in the baseline
+
+	searches bool         // it runs the test's own worlds, and no replay
+	cache    *reuse.Cache // may be nil
 
 	console  *console
 	host     *host
@@ -119,6 +123,8 @@ func (r *Runner) Test() {
 	case o.Replay != nil:
 		r.replay(o.Replay)
 	default:
+		r.searches = true
+		defer func() { r.cache.Close(false) }()
 		for isDone := false; !isDone; {
 			isDone = r.newSearch().run()
 		}

@@ -14,12 +14,14 @@ import (
 // A test with workload.Serial sweeps its scenarios in place of its seeds. Only its first world shows
 // that it is such a test.
 
-// scenarioBudget is counted in steps, as results.Outcome.Cost does it. Under -short a test gets a part of it.
-const scenarioBudget, shortPart = 90 * time.Second, 6
+// scenarioBudget is counted in steps, as results.Outcome.CostInSweep does it. Under -short a test gets a part of it.
+const scenarioBudget, shortPart = 150 * time.Second, 10
 
 // newScenarios returns a source that has no worlds until it gets its list.
 func (s *testSearch) newScenarios() *sweep.Scenarios {
 	source := &sweep.Scenarios{Seed: s.first.Seed, Faults: s.options.Sweep, OutOfTime: s.host.outOfTime}
+	source.Prunes = s.options.Prune
+	source.Shard, source.Shards = s.options.Shard.Number, s.options.Shard.Count
 	if s.options.Seed == nil {
 		source.Seed++ // so that the seed in a report tells the sweep from the first storm
 	}
@@ -45,7 +47,9 @@ func (s *testSearch) useScenarios(warm *pool.Outcome) bool {
 	s.scenarios.List, s.sweep = warm.Serial.Scenarios, nil
 	s.scenarioSeed = &s.scenarios.Seed
 	s.preferChanged()
-	s.resumeUpdate(warm)
+	if s.cache != nil && warm.Failure == nil { // otherwise all worlds may fail, as when a request no longer works
+		s.pool.comparison = warm.Serial.Comparison
+	}
 	sources := search.Sources{s.scenarios}
 	if s.config.RunsSet && !s.options.SweepOnly {
 		sources = append(sources, s.own[0])
@@ -68,6 +72,9 @@ func (s *testSearch) describeScenarios(verbose bool) []string {
 	if lines != nil && s.scenarios != nil && !s.isOfSuite() {
 		for _, name := range s.scenarios.Untested() {
 			lines = append(lines, "this write got no fault: "+outside.Line(name))
+		}
+		if pruned := s.scenarios.Pruned(); pruned != "" && verbose {
+			lines = append(lines, pruned+"; to run those too, add -sim.prune=false")
 		}
 		lines = append(lines, s.scenarios.Summary()+". To try them: "+report.FuzzCommand(s.t.Name()))
 	}

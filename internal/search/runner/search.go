@@ -33,7 +33,8 @@ type testSearch struct {
 	// found has the worlds with findings that fail the test, and known has the worlds with findings of its baseline.
 	found, known sightings
 	hasSevere    bool          // some finding is not minor
-	sinceSevere  time.Duration // the cost of the worlds since then
+	grace        time.Duration // the cost of the worlds that may still run after that
+	interim      interim
 
 	// announced is the baseline with the findings that an update has told of, or nil.
 	announced *baseline.File
@@ -48,6 +49,7 @@ type testSearch struct {
 	progress progress
 	sum      report.Sum
 	seeds    int           // worlds that are not of the sweep
+	reused   int           // worlds
 	escaped  bool          // any world has; see results.Outcome
 	last     search.World  // that has run
 	sample   *pool.Outcome // is repeated in another process at the end; it may be nil
@@ -114,7 +116,6 @@ func (s *testSearch) run() (isDone bool) {
 		s.runSaved()
 	}
 	hasScenarios := s.useScenarios(warm)
-	defer s.pool.resumed.Close()
 	if !s.options.SweepOnly && !hasScenarios {
 		s.pool.warm = warm
 	}
@@ -132,15 +133,14 @@ func (s *testSearch) run() (isDone bool) {
 		s.console.verbosef("%s", summary)
 	}
 
+	s.reportReuse()
 	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
 	s.UpdateLimits(Sightings{
 		Worlds: s.sum.Worlds, Met: s.sum.Accepted, Saved: s.acceptedSaved, Census: s.census.counts,
 	})
 	isUpdated := s.finishUpdate()
-	if isUpdated {
-		s.pool.resumed.Discard()
-	}
+	s.cache.Close(isUpdated && (s.scenarios == nil || !s.scenarios.TimedOut()))
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
 		s.last, unreported = *s.found[0].world, true
 	}
@@ -182,7 +182,9 @@ func (s *testSearch) run() (isDone bool) {
 // run has confirmed it, but the user hears of it at once if the test's time may not last that long.
 func (s *testSearch) warmUp() *pool.Outcome {
 	began := time.Now()
-	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil, Cover: s.covers()}})
+	t := pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil, Cover: s.covers()}}
+	t.QuietSweep = s.options.Prune && (t.WarmUp || s.options.SweepOnly)
+	warm := s.host.warmBy(t)
 	if warm == nil || warm.Failure == nil || s.seeksPlanted() || accept.Resembles(warm) {
 		return warm
 	}
@@ -198,12 +200,11 @@ func (s *testSearch) warmUp() *pool.Outcome {
 func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	s.t.Helper()
 	p := &s.progress
-	p.t, p.began = s.t, time.Now()
-	p.afterwards = "to go on with other worlds:\n" + report.FuzzCommand(s.t.Name())
+	p.t = s.t
+	p.afterwards.Store("to go on with other worlds:\n" + report.FuzzCommand(s.t.Name()))
 	if s.UpdatesBaseline() {
 		p.print = s.console.print
-		p.afterwards = "the baseline has the findings so far, and may lack others. To continue it:\n" +
-			report.UpdateCommand(s.t.Name())
+		p.afterwards.Store(s.howToContinueUpdate())
 	}
 	p.planned.Store(int64(s.own.Planned()))
 	p.start()
@@ -225,6 +226,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 			if w.Failure != nil {
 				s.collect(w)
 			}
+			s.saveInterim()
 			if s.hasSeenEnough(w) {
 				return false
 			}
@@ -256,19 +258,20 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 
 // count adds one of the test's own worlds to the sums.
 func (s *testSearch) count(w search.World) {
-	if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds) {
+	if w.IsReused {
+		s.reused++
+	} else if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds) && (w.Serial == nil || !w.Serial.SharesEnding) {
 		s.sample = w.Outcome
 	}
 	s.sum.Add(w.Outcome)
 	s.escaped = s.escaped || w.Escaped
-	if w.Serial != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
+	if w.Serial != nil && w.Serial.Scenarios != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
 		s.scenarios.List = w.Serial.Scenarios
 	}
 	if w.Source != search.Source(s.sweep) && w.Source != search.Source(s.scenarios) {
 		s.seeds++
 	}
 	s.progress.ran.Add(1)
-	s.progress.reused.Store(int64(s.pool.resumed.Reused()))
 	s.progress.planned.Store(int64(s.own.Planned()))
 }
 

@@ -59,18 +59,6 @@ func (s *testSearch) investigateAtOnce() {
 	s.investigateFindings()
 }
 
-// keepFindings makes sure that the user hears of the findings so far, even if the search for races is interrupted.
-func (s *testSearch) keepFindings() {
-	s.t.Helper()
-	if !s.isOfSuite() {
-		return
-	}
-	s.writeResult(nil)
-	if s.found != nil {
-		s.progress.afterwards = s.findingsSoFar().Interrupted()
-	}
-}
-
 // summarizeSuite says which routes were checked. It does nothing unless the requests come from existing tests.
 func (s *testSearch) summarizeSuite() {
 	s.t.Helper()

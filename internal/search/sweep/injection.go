@@ -36,13 +36,15 @@ type injection struct {
 	isBaseline bool
 	isAtWrite  bool   // see faults.RequestFault.Writes
 	key, line  string // see faults.RequestFault
+	endings    *worker.Endings
 }
 
 // runBaseline runs the world in which the storms inject nothing. A given plan replaces the faults that
 // the test names itself, so if there are any, it runs again with them. It returns nil if the pool has
 // been stopped.
-func runBaseline(p pool.Pool, seed uint64, scenario *plan.Scenario) *pool.Outcome {
-	t := pool.Task{Case: plan.Case{Seed: seed, Given: true, Scenario: scenario}}
+func runBaseline(p pool.Pool, c plan.Case) *pool.Outcome {
+	t := pool.Task{Case: c}
+	t.Given = true
 	t.ListCallSites = &worker.Survey{Operations: true}
 	o := pool.Run(p, t)
 	for o != nil && o.Sweep != nil && len(o.Sweep.Scripted) > len(t.Faults) {
@@ -103,7 +105,7 @@ func inject(p pool.Pool, list []*injection, operations []plan.Op, known []*targe
 			c.Faults = append(slices.Clip(c.Faults), in.fault.Fault)
 		}
 		tasks[i] = pool.Task{Case: thin(c, operations, in.fault.At), Options: worker.Options{ListCallSites: survey}}
-		tasks[i].SharesBeginning = true
+		tasks[i].SharesBeginning, tasks[i].Endings = true, in.endings
 	}
 	return func(yield func(*pool.Outcome) bool) {
 		rest, needsAll := list, false

@@ -21,10 +21,11 @@ func (r *requestPlan) untilJob(in *injection, o *pool.Outcome) []*injection {
 	if !o.Passed() || slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {
 		return nil // the job would only show the same damage again
 	}
-	for _, job := range slices.Backward(r.list) {
-		if job.Purpose != results.Job || job.Single != in.scenario.Opening {
+	for _, listed := range slices.Backward(r.list) {
+		if listed.Purpose != results.Job || listed.Single != in.scenario.Opening {
 			continue
 		}
+		job := *listed
 		firstSkip := slices.IndexFunc(job.Steps, func(step plan.Step) bool { return step.Skip > 0 })
 		job.Steps = slices.Concat(in.scenario.Steps, job.Steps[firstSkip:])
 		later := r.injection(&job, max(in.rank, elsewhere))

@@ -35,7 +35,7 @@ func TestFaultThatARequestSurvivesIsFollowedToItsLastJob(t *testing.T) {
 		{"the damage is known", faults.Fails, results.Outcome{Accepted: []results.Accepted{{Occurred: true}}}, false},
 	} {
 		r := newRequestPlan(1, list)
-		in := r.injection(&r.list[0], atWrite)
+		in := r.injection(r.list[0], atWrite)
 		in.aim(faults.RequestFault{SweptFault: faults.SweptFault{Effect: c.effect}, Writes: true}, 1)
 		next := r.untilJob(in, &pool.Outcome{Outcome: c.outcome})
 		if (next != nil) != c.follows {

@@ -13,29 +13,13 @@ import (
 
 // startPairs returns the first world of each pair that is no spare.
 func (r *requestPlan) startPairs() (list []*injection) {
-	for i := range r.list {
-		if s := &r.list[i]; !s.IsSpare && (i == 0 || s.Pair != r.list[i-1].Pair) {
+	for i, s := range r.list {
+		if !s.IsSpare && (i == 0 || s.Pair != r.list[i-1].Pair) {
 			list = append(list, r.baseline(s)...)
 			r.pairHasBegun[s.Pair] = false
 		}
 	}
 	return list
-}
-
-// extrapolate returns how many worlds there will probably be, given the number that are known so far. It assumes that
-// each pair that is still waiting will get as many worlds as the earlier pairs did.
-func (r *requestPlan) extrapolate(known int) int {
-	begun := 0
-	for _, hasBegun := range r.pairHasBegun {
-		if hasBegun {
-			begun++
-		}
-	}
-	if begun == 0 {
-		return known
-	}
-	waiting := len(r.pairHasBegun) - begun
-	return (known - waiting) * len(r.pairHasBegun) / begun
 }
 
 // afterBaselineOfPair returns the worlds that follow from one without faults.
@@ -44,17 +28,17 @@ func (r *requestPlan) afterBaselineOfPair(own *results.Scenario, o *pool.Outcome
 		r.pairHasBegun[own.Pair] = true
 	}
 	if o.Serial != nil && o.Serial.LeftOut != "" {
-		isNext := func(s results.Scenario) bool { return s.Code == own.Code && s.Pair > own.Pair }
+		isNext := func(s *results.Scenario) bool { return s.Code == own.Code && s.Pair > own.Pair }
 		if i := slices.IndexFunc(r.list, isNext); i >= 0 {
-			return r.baseline(&r.list[i])
+			return r.baseline(r.list[i])
 		}
 		return nil
 	}
 	if !cameToEnd(o) {
 		return nil
 	}
-	for i := range r.list {
-		switch s := &r.list[i]; {
+	for _, s := range r.list {
+		switch {
 		case s.Pair != own.Pair:
 		case s.Purpose == results.Race:
 			list = append(list, r.baseline(s)...)

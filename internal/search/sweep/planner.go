@@ -31,10 +31,9 @@ type planner struct {
 func (p *planner) add(in *injection, o *pool.Outcome) {
 	var list []*injection
 	switch {
-	case o.Sweep == nil: // its process has died
 	case p.requests != nil:
 		list = p.requests.after(in, o)
-	default:
+	case o.Sweep != nil: // otherwise its process has died
 		found := discover(o, in.depth+1, p.sites)
 		p.sites = append(p.sites, found...)
 		list = injections(found)
@@ -64,21 +63,27 @@ func (p *planner) next(limit int) (batch []*injection) {
 	}
 	stage := slices.MinFunc(ready, func(a, b *injection) int { return cmp.Compare(a.stage, b.stage) }).stage
 	batch = slices.DeleteFunc(ready, func(in *injection) bool { return in.stage != stage })
+	if p.requests == nil {
+		slices.SortStableFunc(batch, func(a, b *injection) int { return cmp.Compare(a.rank, b.rank) })
+	} else {
+		batch = p.requests.nextWave(inTurns(batch))
+		for _, in := range batch {
+			in.endings = p.requests.endingsFor(in)
+		}
+	}
 	taken := make(map[*injection]bool)
 	for _, in := range batch {
 		taken[in] = true
 	}
 	p.queue = slices.DeleteFunc(p.queue, func(in *injection) bool { return taken[in] })
-	if p.requests != nil {
-		return inTurns(batch)
-	}
-	slices.SortStableFunc(batch, func(a, b *injection) int { return cmp.Compare(a.rank, b.rank) })
 	return batch
 }
 
 // queued returns how many worlds are waiting below some stage.
-func (p *planner) queued(limit int) (n int) {
-	for _, in := range p.queue {
+func (p *planner) queued(limit int) int { return countBelow(p.queue, limit) }
+
+func countBelow(list []*injection, limit int) (n int) {
+	for _, in := range list {
 		if in.stage < limit {
 			n++
 		}
@@ -92,10 +97,12 @@ func (p *planner) run(on pool.Pool, limit int) iter.Seq2[*pool.Outcome, int] {
 		for batch := p.next(limit); batch != nil; batch = p.next(limit) {
 			operations := p.operations
 			p.operations = nil // a later world has the operations of the world that it follows
+			waiting := p.queued(limit)
 			for o := range inject(on, batch, operations, p.sites) {
+				before := len(p.queue)
 				p.add(batch[0], o)
-				batch = batch[1:]
-				if !yield(o, len(batch)+p.queued(limit)) {
+				batch, waiting = batch[1:], waiting+countBelow(p.queue[before:], limit)
+				if !yield(o, len(batch)+waiting) {
 					return
 				}
 			}

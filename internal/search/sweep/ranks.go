@@ -90,6 +90,8 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 	switch {
 	case f.Effect != faults.Stalled:
 		return never
+	case f.Kind == faults.Hold && f.Touches.IsEmpty(): // the stall at its next call does the same
+		return never
 	case f.Kind == faults.Hold && !f.Embedded: // the stalls at its calls cover most of these
 		return unlikely
 	case s.HasJob:

@@ -15,8 +15,9 @@ import (
 
 // requestPlan is what a planner knows of the scenarios of a test.
 type requestPlan struct {
-	seed uint64
-	list []results.Scenario // the scenarios with the most data in common come first
+	seed  uint64
+	quiet bool                // see plan.Case
+	list  []*results.Scenario // the scenarios with the most data in common come first
 	// tried has the faults that some world gets, by the code that they meet.
 	tried map[string]bool
 	// known has the lines that write in some world without faults.
@@ -25,20 +26,31 @@ type requestPlan struct {
 	untested map[string]string
 	// pairHasBegun has an entry for each pair of an existing test that is no spare.
 	pairHasBegun map[int]bool
+	// foreign has the scenarios that other shards sweep. Only their baselines run, to show what their requests touch.
+	foreign map[*results.Scenario]bool
+	yields  yields
 	subjects
+	conflicts
+	endings
 }
 
 func newRequestPlan(seed uint64, list []results.Scenario) *requestPlan {
-	byOverlap := func(a, b results.Scenario) int { return int(a.Overlap - b.Overlap) }
-	return &requestPlan{
-		seed: seed, list: slices.SortedStableFunc(slices.Values(list), byOverlap),
+	r := &requestPlan{
+		seed:  seed,
 		tried: make(map[string]bool), known: make(map[string]bool), untested: make(map[string]string),
-		pairHasBegun: make(map[int]bool),
+		pairHasBegun: make(map[int]bool), yields: make(yields),
 	}
+	r.surveys = make(map[string]*faults.Sweep)
+	r.passed, r.taken = make(map[string][]uint64), make(map[worldKind]int)
+	for i := range list {
+		r.list = append(r.list, &list[i])
+	}
+	slices.SortStableFunc(r.list, func(a, b *results.Scenario) int { return int(a.Overlap - b.Overlap) })
+	return r
 }
 
 func (r *requestPlan) injection(s *results.Scenario, rank int) *injection {
-	world := plan.Case{Seed: r.seed, Given: true, Scenario: &s.Scenario}
+	world := plan.Case{Seed: r.seed, Given: true, Scenario: &s.Scenario, Quiet: r.quiet}
 	return &injection{world: world, scenario: s, rank: rank, stage: stageOf(rank)}
 }
 
@@ -48,19 +60,28 @@ func (r *requestPlan) start() (list []*injection) {
 	if len(r.list) > 0 && r.list[0].Pair > 0 {
 		return r.startPairs()
 	}
-	for i := range r.list {
-		switch s := &r.list[i]; s.Purpose {
-		case results.AtOnce:
-			race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Stalled}, Awaited: true}
-			list = append(list, r.injection(s, r.demote(max(rankOfRace(s, race), atWrite), s.Code)))
-		case results.Burst:
-			list = append(list, r.injection(s, r.demote(second, s.Code)))
-		case results.Batch:
-		default:
-			list = append(list, r.baseline(s)...)
+	for _, s := range r.list {
+		if s.Sides == nil { // see startConflictingPairs
+			list = append(list, r.startScenario(s)...)
 		}
 	}
 	return list
+}
+
+func (r *requestPlan) startScenario(s *results.Scenario) []*injection {
+	switch s.Purpose {
+	case results.AtOnce:
+		race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Stalled}, Awaited: true}
+		return []*injection{r.injection(s, r.demote(max(rankOfRace(s, race), atWrite), s.Code))}
+	case results.Burst:
+		return []*injection{r.injection(s, r.demote(second, s.Code))}
+	case results.Batch:
+		return nil
+	}
+	if s.Reverse != "" {
+		r.races = append(r.races, s)
+	}
+	return r.baseline(s)
 }
 
 // baseline returns the fault-free world for the opening of a scenario, unless it has been planned.
@@ -69,6 +90,10 @@ func (r *requestPlan) baseline(s *results.Scenario) []*injection {
 		return nil
 	}
 	r.tried[s.Opening] = true
+	if s.Purpose == results.Alone {
+		r.awaitedAlone++
+	}
+	r.yields.of(s.Purpose).planned++
 	in := r.injection(s, 0)
 	in.isBaseline = true
 	in.stage = otherBaselines
@@ -87,9 +112,23 @@ func (r *requestPlan) demote(rank int, what string) int {
 	return rank
 }
 
-// after returns the worlds that follow from the outcome of an injection.
+// after returns the worlds that follow from the outcome of an injection, and those that have waited for it.
 func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) {
+	if o.Sweep != nil { // otherwise its process has died
+		list = r.following(in, o)
+	}
+	if in.isBaseline && !in.scenario.HasTest() {
+		list = append(list, r.noteSurvey(in, o)...)
+		y := r.yields.of(in.scenario.Purpose)
+		y.ran++
+		y.worlds += len(slices.DeleteFunc(slices.Clone(list), func(next *injection) bool { return next.fault.Kind == "" }))
+	}
+	return list
+}
+
+func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injection) {
 	r.countRun(in, o)
+	r.noteEnding(in, o)
 	if !missedItsCall(o) {
 		delete(r.untested, in.line)
 	}
@@ -121,11 +160,11 @@ func (r *requestPlan) awaitFault(line, name string) {
 
 func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*injection) {
 	for _, f := range o.Sweep.OfRequest { // these sites count as covered only once they have got their faults
-		if f.Kind != faults.Hold || f.Embedded {
+		if (f.Kind != faults.Hold || f.Embedded) && !r.foreign[in.scenario] {
 			o.Sites = append(o.Sites, f.Site)
 		}
 	}
-	getsAllFaults := in.scenario.Purpose == results.Alone || in.scenario.Purpose == results.Job
+	getsAllFaults := (in.scenario.Purpose == results.Alone || in.scenario.Purpose == results.Job) && !r.foreign[in.scenario]
 	for _, w := range o.Sweep.Writes {
 		if !w.Routine && getsAllFaults {
 			r.awaitFault(w.Line, w.Name)
@@ -136,9 +175,9 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 		return nil
 	}
 	inBackground := slices.ContainsFunc(o.Sweep.OfRequest, func(f faults.RequestFault) bool { return f.Writes && !f.Awaited })
-	for i := range r.list {
-		s := &r.list[i]
-		if s.Opening == in.scenario.Opening && s.Purpose != results.AtOnce && s.Purpose != results.Burst {
+	for _, s := range r.list {
+		getsFaultsNow := s.Purpose != results.AtOnce && s.Purpose != results.Burst && s.Reverse == "" && !r.foreign[s]
+		if getsFaultsNow && s.Opening == in.scenario.Opening {
 			list = append(list, r.injectionsInto(s, o.Sweep.OfRequest)...)
 		}
 		if s.Purpose == results.Batch && inBackground && s.Single == in.scenario.Opening {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -21,7 +22,12 @@ type Scenarios struct {
 	List []results.Scenario
 	// Faults is how many a world gets at most. It has two at least.
 	Faults int
-	// Budget is counted as results.Outcome.Cost does it. With 0 there is no limit, and even the worlds run
+	// Prunes leaves out the work that can't change a verdict: the housekeeping of servers, the races of requests that
+	// have no conflict, and the endings of worlds that are like an earlier one.
+	Prunes bool
+	// Shard, from 1, chooses one of some Shards. With at most one of those, the whole sweep runs.
+	Shard, Shards int
+	// Budget is counted as results.Outcome.CostInSweep does it. With 0 there is no limit, and even the worlds run
 	// that are otherwise left to a campaign.
 	Budget time.Duration
 	// OutOfTime reports whether the test would time out during its next worlds.
@@ -31,6 +37,7 @@ type Scenarios struct {
 	First func(functions map[string][]string) []string
 
 	planner              planner
+	shared               int             // worlds that have left out their endings
 	planned, ran, missed int             // worlds
 	begun                map[string]bool // scenarios
 	used                 time.Duration
@@ -43,11 +50,12 @@ func (s *Scenarios) Planned() int {
 	if s.used == 0 {
 		return s.planned
 	}
+	expected := s.planner.requests.extrapolate(s.planned)
 	if s.Budget == 0 {
-		return s.planner.requests.extrapolate(s.planned)
+		return expected
 	}
 	affordable := int(s.Budget * time.Duration(s.ran) / s.used)
-	return min(s.planned, max(affordable, s.ran))
+	return min(expected, max(affordable, s.ran))
 }
 
 func (s *Scenarios) Position(i int) string {
@@ -57,7 +65,8 @@ func (s *Scenarios) Position(i int) string {
 func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		requests := newRequestPlan(s.Seed, s.List)
-		requests.chooseFirst = s.First
+		requests.chooseFirst, requests.quiet = s.First, s.Prunes && !s.hasTests()
+		requests.keepShard(s.Shard, s.Shards)
 		s.planner = planner{depth: max(s.Faults, 2), requests: requests}
 		s.planner.enqueue(requests.start())
 		s.begun = make(map[string]bool)
@@ -75,6 +84,9 @@ func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 		}
 	}
 }
+
+// hasTests reports whether the requests come from existing tests.
+func (s *Scenarios) hasTests() bool { return len(s.List) > 0 && s.List[0].HasTest() }
 
 // IsComplete reports whether all worlds have run, even the worlds that a budget would have left out.
 func (s *Scenarios) IsComplete() bool { return s.isComplete }
@@ -98,7 +110,10 @@ func (s *Scenarios) limit() int {
 func (s *Scenarios) count(o *pool.Outcome) {
 	s.ran++
 	s.begun[fmt.Sprint(o.Case.Scenario)] = true
-	s.used += o.Cost()
+	s.used += o.CostInSweep()
+	if o.Serial != nil && o.Serial.SharesEnding {
+		s.shared++
+	}
 	if len(o.Case.Faults) > 0 && missedItsCall(o) {
 		s.missed++
 	}
@@ -115,6 +130,21 @@ func (s *Scenarios) Untested() []string {
 // TimedOut reports whether the clock has kept worlds from running that the budget allows.
 func (s *Scenarios) TimedOut() bool { return s.timedOut }
 
+// Pruned says what the sweep has left out because it can't change the verdict, or returns "".
+func (s *Scenarios) Pruned() string {
+	var parts []string
+	if r := s.planner.requests; r != nil && r.apart > 0 {
+		parts = append(parts, "the races of "+source.Count(r.apart, "pair")+" of requests without a conflict")
+	}
+	if s.shared > 0 {
+		parts = append(parts, "the last hours of "+source.Count(s.shared, "world")+", which an equal world had passed")
+	}
+	if parts == nil {
+		return ""
+	}
+	return "left out " + strings.Join(parts, ", and ")
+}
+
 // Summary says how many worlds ran, and what only a campaign would try.
 func (s *Scenarios) Summary() string {
 	text := fmt.Sprintf("the sweep ran %s of %s", source.Count(s.ran, "world"), source.Count(len(s.begun), "scenario"))
@@ -122,6 +152,9 @@ func (s *Scenarios) Summary() string {
 		text += fmt.Sprintf(", and in %d the call for the fault did not come again", s.missed)
 	}
 	var left []string
+	if s.Shards > 1 {
+		left = append(left, fmt.Sprintf("all parts of the sweep but %d/%d", s.Shard, s.Shards))
+	}
 	if more := "at least " + source.Count(s.planned-s.ran, "world"); s.timedOut {
 		left = append(left, more+" beyond its -timeout")
 	} else if s.ran < s.planned {

@@ -101,7 +101,7 @@ func (s *Series) base(id sweepID, p pool.Pool) *base {
 	}
 	b, key := new(base), s.Key.Name(fmt.Sprint(id.brief)).Num(id.number)
 	for try := range uint64(maxSeeds) {
-		o := runBaseline(p, key.Num(try).Uint64(), nil)
+		o := runBaseline(p, plan.Case{Seed: key.Num(try).Uint64()})
 		if o == nil {
 			return nil
 		}

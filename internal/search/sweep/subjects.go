@@ -59,9 +59,12 @@ func (r *requestPlan) countRun(in *injection, o *pool.Outcome) {
 	if s := in.scenario; s.Subjects != nil && (s.Purpose == results.Alone || s.Purpose == results.Job) {
 		r.functions[s.Subjects[0]] = append(r.functions[s.Subjects[0]], o.Sweep.Functions...)
 	}
+	if cameToEnd(o) {
+		return
+	}
 	for _, s := range r.list {
 		for _, name := range s.Subjects {
-			if s.Opening == in.scenario.Opening && !cameToEnd(o) {
+			if s.Opening == in.scenario.Opening {
 				r.progressOf(name).Stopped = true
 			}
 		}
@@ -85,9 +88,9 @@ func (r *requestPlan) preferred(ready []*injection) []*injection {
 		return slices.ContainsFunc(s.Subjects, func(name string) bool { return slices.Contains(r.first, name) })
 	}
 	openings := make(map[string]bool)
-	for i := range r.list {
-		if isFirst(&r.list[i]) {
-			openings[r.list[i].Opening] = true
+	for _, s := range r.list {
+		if isFirst(s) {
+			openings[s.Opening] = true
 		}
 	}
 	chosen := slices.DeleteFunc(slices.Clone(ready), func(in *injection) bool {

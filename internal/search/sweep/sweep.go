@@ -34,6 +34,8 @@ type Sweep struct {
 	Seed uint64
 	// Scenario may be nil; see plan.Case.
 	Scenario *plan.Scenario
+	// Quiet is that of plan.Case.
+	Quiet bool
 	// Faults is how many a world gets at most.
 	Faults int
 	// Only, if it is not nil, chooses the faults that are tried.
@@ -64,7 +66,7 @@ func (s *Sweep) Position(i int) string { return fmt.Sprintf("%d of %d in the swe
 func (s *Sweep) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		s.planned = 1
-		baseline := runBaseline(on, s.Seed, s.Scenario)
+		baseline := runBaseline(on, plan.Case{Seed: s.Seed, Scenario: s.Scenario, Quiet: s.Quiet})
 		if baseline == nil {
 			return
 		}
@@ -101,14 +103,16 @@ func (s *Sweep) first() *injection {
 			listed = other
 		}
 	}
+	listed.Sides, listed.Reverse = nil, "" // no other scenario runs, so nothing is known of conflicts
 	requests := newRequestPlan(s.Seed, []results.Scenario{listed})
+	requests.quiet = s.Quiet
 	s.planner.requests = requests
 	if s.Scenario.HasTest() { // this baseline is the first world of its pair
 		requests.tried[listed.Opening] = true
 	} else if listed.Purpose == results.AtOnce || listed.Purpose == results.Burst {
 		s.planner.queue = requests.start()
 	}
-	return &injection{scenario: &requests.list[0], isBaseline: true}
+	return &injection{scenario: requests.list[0], isBaseline: true}
 }
 
 // count adds a world to the summary.

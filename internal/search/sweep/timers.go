@@ -19,7 +19,7 @@ func LongTimers(p pool.Pool, found plan.Case) []faults.LongTimer {
 	if !slices.ContainsFunc(found.Faults, func(f faults.Fault) bool { return f.Sweepable() && f.Hangs() }) {
 		return nil
 	}
-	o := runBaseline(p, found.Seed, nil)
+	o := runBaseline(p, plan.Case{Seed: found.Seed})
 	if o == nil || o.Sweep == nil {
 		return nil
 	}

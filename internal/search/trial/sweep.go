@@ -95,7 +95,8 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 	}
 	n, luck := t.swept, uint64(t.swept.passed)
 	s := sweep.Sweep{
-		Seed: t.Base.Case.Seed, Scenario: t.Base.Case.Scenario, Faults: max(len(t.sweptFaults()), 1), Only: only,
+		Seed: t.Base.Case.Seed, Scenario: t.Base.Case.Scenario, Quiet: t.Base.Case.Quiet,
+		Faults: max(len(t.sweptFaults()), 1), Only: only,
 	}
 	inSchedule := func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		for i := range tasks {

@@ -52,6 +52,10 @@ type Options struct {
 	// OnlyOwnData leaves out the findings that the references of workload.Serial have by themselves. Those would keep a
 	// world without faults from passing.
 	OnlyOwnData bool `json:"onlyOwnData,omitempty"`
+	// Endings, if it is not nil, lets a world of workload.Serial leave out its ending.
+	Endings *Endings `json:"endings,omitempty"`
+	// NotesBasis asks for Outcome.Basis.
+	NotesBasis bool `json:"notesBasis,omitempty"`
 	// Exact has work take no time, as sim.Config.ExactTime does.
 	Exact bool `json:"exact,omitempty"`
 	// MaxSteps, if it is not 0, lowers the test's own limit.
@@ -71,12 +75,22 @@ type Options struct {
 	// WarmUp says that the run only fills the caches of its process. A test with scenarios then takes
 	// its first one, without faults.
 	WarmUp bool `json:"-"`
+	// QuietSweep says that the world is to be quiet if its test has scenarios, as the worlds of their sweep will be.
+	QuietSweep bool `json:"-"`
 	// Steps, if it is not nil, is filled with the steps of the world.
 	Steps *kernel.Record `json:"-"`
 	// Compare, if it is not nil, ends the world at the first step that differs.
 	Compare *kernel.Record `json:"-"`
 	// Stop, if it is not nil, ends the world soon after it is set. The outcome then means nothing.
 	Stop *atomic.Bool `json:"-"`
+}
+
+// Endings says which endings have been passed by worlds that begin like one.
+type Endings struct {
+	// Passed has their keys; see results.Serial.Ending.
+	Passed []uint64 `json:"passed,omitempty"`
+	// Routine is that of the faults.Sweep of those worlds.
+	Routine []string `json:"routine,omitempty"`
 }
 
 // A Survey asks which faults can happen at the calls of a world.

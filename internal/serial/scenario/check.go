@@ -37,18 +37,17 @@ func (c *check) judge() {
 	}
 	c.inside.NoteRecovery(time.Since(c.healed), false)
 	c.wasRight = true
-	if !c.sendFinals() {
+	c.inside.StopWatching()
+	if c.sharesEnding() || !c.sendFinals() {
 		return
 	}
 	time.Sleep(c.settle)
 	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
-		workers := c.watch(suspects{busy: c.history.Scenario.WorkSites, silent: c.history.Scenario.Polls}, func() {
-			c.passAll(withRounds(fewSkips, c.period(), 2), brief) // a duplicate may follow
-		})
+		called := c.sitesCalled(func() { c.passAll(withRounds(fewSkips, c.period(), 2), brief) }) // a duplicate may follow
 		if c.looksRight(serial.AfterHours) {
 			c.history.Readings = []serial.Reading{c.latest}
 			c.report(c.verdict())
-			c.checkWorkers(workers)
+			c.checkWorkers(ask[serial.Suspects](c.run, serial.Question{Topic: serial.Suspicion, Called: called}))
 			c.checkBlockedRetry()
 			return
 		}
@@ -58,17 +57,25 @@ func (c *check) judge() {
 	c.waitLonger(serial.Both, serial.AfterHours)
 }
 
+// sharesEnding reports whether an equal world has passed all that follows.
+func (c *check) sharesEnding() bool {
+	if !c.inside.MayShareEnding() || c.detours != nil || c.history.LostLogin {
+		return false
+	}
+	q := serial.Question{Topic: serial.Likeness, History: c.history, Reading: c.latest}
+	q.History.Interruptions = c.inside.Interruptions()
+	likeness := ask[string](c.run, q)
+	return likeness != "" && c.inside.SharesEnding(likeness)
+}
+
 // period returns the longest that the next round of the scenario's job may take to come.
 func (c *check) period() time.Duration {
 	return max(c.history.Scenario.Period, serial.Skipped(c.history.Scenario.Steps))
 }
 
-// A readingQuestion is one like [serial.Spec.Agrees].
-type readingQuestion func(*serial.Spec, serial.History, serial.Reading) (bool, []serial.Script)
-
 // read reads the stores. It sends the GET requests only once isRight holds for the stored data, because one might
 // make the program repair that. It reports whether isRight holds in the end.
-func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
+func (c *check) read(at serial.Stage, isRight func() bool) bool {
 	c.outlastFaults()
 	c.latest = serial.Reading{Stage: at, At: time.Now()}
 	c.latest.Changes, c.latest.Err = c.readChanges()
@@ -77,10 +84,7 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 		c.history.Earliest = slices.Clone(c.latest.Changes)
 		c.history.EarliestAt = c.latest.At
 	}
-	holds := func() bool {
-		return ask(c.run, func(s *serial.Spec) (bool, []serial.Script) { return isRight(s, c.history, c.latest) })
-	}
-	if c.latest.Err != nil || !holds() {
+	if c.latest.Err != nil || !isRight() {
 		return false
 	}
 	if at == serial.AfterFinal && c.history.Scenario.Stored { // the last stage will tell, when caches have expired
@@ -88,10 +92,17 @@ func (c *check) read(at serial.Stage, isRight readingQuestion) bool {
 	}
 	results := c.readResultsLoggedIn(at)
 	c.latest.Changes = append(c.latest.Changes, results...)
-	return results == nil || holds()
+	return results == nil || isRight()
 }
 
-func (c *check) looksRight(at serial.Stage) bool { return c.read(at, (*serial.Spec).Agrees) }
+func (c *check) looksRight(at serial.Stage) bool {
+	return c.read(at, func() bool { return c.askOfLatest(serial.Agreement) })
+}
+
+// askOfLatest asks a question about the latest reading.
+func (c *check) askOfLatest(topic serial.Topic) bool {
+	return ask[bool](c.run, serial.Question{Topic: topic, History: c.history, Reading: c.latest})
+}
 
 // noteWork adds to the history what the faults and the programs have done so far.
 func (c *check) noteWork() {
@@ -104,7 +115,7 @@ func (c *check) verdict() serial.Verdict {
 	if c.MayBeDueToDeadlock(c.history) {
 		c.history.Deadlocked, _ = c.stores.Deadlocked() // the last reading has just shown that they can be read
 	}
-	return ask(c.run, func(s *serial.Spec) (serial.Verdict, []serial.Script) { return s.Judge(c.history) })
+	return ask[serial.Verdict](c.run, serial.Question{Topic: serial.Judgement, History: c.history})
 }
 
 // waitLonger gives a system whose data looks wrong hours to put that right. Meanwhile, its data is
@@ -115,12 +126,7 @@ func (c *check) waitLonger(ending serial.Ending, meanwhile serial.Stage) {
 	c.latest.Stage = meanwhile
 	h.Readings = []serial.Reading{c.latest}
 	record := func(at serial.Stage) {
-		c.read(at, func(s *serial.Spec, h serial.History, r serial.Reading) (bool, []serial.Script) {
-			if !h.Scenario.Stored {
-				return true, nil
-			}
-			return s.IsRight(h, r)
-		})
+		c.read(at, func() bool { return !h.Scenario.Stored || c.askOfLatest(serial.Rightness) })
 		h.Readings = append(h.Readings, c.latest)
 	}
 	for _, d := range withRounds(manySkips, c.period(), 2) {
@@ -174,7 +180,7 @@ func (c *check) checkBlockedRetry() {
 	if !slices.ContainsFunc(c.history.Calls, func(call serial.Call) bool { return call.Outcome == serial.Conflict }) {
 		return
 	}
-	blocked := ask(c.run, func(s *serial.Spec) (*serial.Call, []serial.Script) { return s.Blocked(c.history) })
+	blocked := ask[*serial.Call](c.run, serial.Question{Topic: serial.BlockedCall, History: c.history})
 	if blocked == nil {
 		return
 	}
@@ -194,7 +200,7 @@ func (c *check) checkBlockedRetry() {
 func (c *check) judgeBurst() {
 	burst, sc := c.history.Calls, c.history.Scenario
 	c.inside.StopWatching()
-	v := ask(c.run, func(s *serial.Spec) (serial.Verdict, []serial.Script) { return s.JudgeBurst(c.history) })
+	v := ask[serial.Verdict](c.run, serial.Question{Topic: serial.BurstJudgement, History: c.history})
 	if v.Findings != nil {
 		c.inside.Report(v, "")
 		return
@@ -215,9 +221,8 @@ func (c *check) judgeBurst() {
 
 // sendFinals shows that the system still takes requests. It reports whether it does.
 func (c *check) sendFinals() bool {
-	c.inside.StopWatching()
 	for i, final := range c.history.Scenario.Finals {
-		usual := ask(c.run, func(s *serial.Spec) (serial.Outcome, []serial.Script) { return s.FinalOutcome(c.history, i) })
+		usual := ask[serial.Outcome](c.run, serial.Question{Topic: serial.UsualOutcome, History: c.history, Index: i})
 		if i > 0 {
 			time.Sleep(c.settle)
 		}

@@ -69,9 +69,8 @@ func (c *check) readResultsLoggedIn(at serial.Stage) state.Changes {
 		if !ok || !logins.IsLoggedOut() {
 			return false
 		}
-		return ask(c.run, func(s *serial.Spec) (bool, []serial.Script) {
-			return s.HasMoreResults(c.history, at, results)
-		})
+		reading := serial.Reading{Stage: at, Changes: results}
+		return ask[bool](c.run, serial.Question{Topic: serial.MoreResults, History: c.history, Reading: reading})
 	}
 	results := c.readResults()
 	faults := c.inside.Faults()

@@ -61,6 +61,9 @@ func Run(w *sim.World, t Test) {
 	r.settle = settle
 	r.connect(sequences)
 	setupError := r.setUp(r.inside.Setup())
+	if r.inside.NeedsCatalogs() && t.Storm.Nodes == nil { // a sweep sees the calls of no other nodes
+		r.inside.SetCatalogs(r.stores.Catalogs())
+	}
 	delay := r.readStart()
 	scenario, script := r.inside.Plan()
 	if script != nil {
@@ -113,10 +116,4 @@ func (r *run) send(client int, input serial.Input, sc *serial.Scenario) serial.R
 }
 
 // ask returns the answer to a question about the program's references.
-func ask[T any](r *run, question func(*serial.Spec) (T, []serial.Script)) (answer T) {
-	r.inside.Consult(func(s *serial.Spec) (missing []serial.Script) {
-		answer, missing = question(s)
-		return missing
-	})
-	return answer
-}
+func ask[T any](r *run, q serial.Question) T { return r.inside.Consult(q).(T) }

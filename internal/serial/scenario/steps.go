@@ -229,5 +229,8 @@ func (s *stepper) connectBurst() {
 }
 
 func (r *run) call(sc *serial.Scenario, client int, input serial.Input, step int) serial.Call {
-	return serial.Call{Input: input, Step: step, Response: sc.Interpret(input.Action, r.send(client, input, sc))}
+	response := r.send(client, input, sc)
+	interpreted := sc.Interpret(input.Action, response)
+	r.inside.NoteAnswer(serial.Question{Topic: serial.Interpretation, Index: input.Action, Response: response}, interpreted)
+	return serial.Call{Input: input, Step: step, Response: interpreted}
 }

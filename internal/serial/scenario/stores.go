@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/footprint"
 )
 
 // Stores are all of a world's that can be read.
@@ -109,6 +110,21 @@ func (s *Stores) Read() (all state.State, _ error) {
 		return nil
 	})
 	return all, err
+}
+
+// Catalogs returns those of the servers that have one. It returns nil if any can't be read.
+func (s *Stores) Catalogs() map[string]footprint.Catalog {
+	all := make(map[string]footprint.Catalog)
+	err := s.eachServer(func(server string, store control.Store) (err error) {
+		if c, ok := store.(control.Cataloguer); ok {
+			all[server], err = c.Catalog()
+		}
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	return all
 }
 
 // Deadlocked returns a server that has broken a deadlock, or "".

@@ -56,6 +56,10 @@ type Inside interface {
 	EndHalfOpen() []string
 	// IsExact reports whether work takes no time in this world, and nothing is meant to be late.
 	IsExact() bool
+	// IsQuiet reports whether servers are to do no housekeeping that the test has not asked for.
+	IsQuiet() bool
+	// OpenStore returns the store through which workload.Serial has read a node, or nil.
+	OpenStore(node string) Store
 	// Outside calls f on the real machine, where it may take long. The world does not notice.
 	Outside(f func())
 	// Go starts a goroutine that belongs to no process, and ends with the world. No other may have its name.

@@ -8,6 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/footprint"
 )
 
 // A Store keeps data that workload.Serial compares. Only the test's function uses it.
@@ -39,6 +40,17 @@ type Omitter interface {
 type DeadlockBreaker interface {
 	// HasBrokenDeadlock reports whether it has done so since it started.
 	HasBrokenDeadlock() (bool, error)
+}
+
+// A Querier is a store that can run SQL in a session that it keeps.
+type Querier interface {
+	// Query returns the first column of each row.
+	Query(sql string) ([]string, error)
+}
+
+// A Cataloguer is a store that can tell what the names in its statements stand for.
+type Cataloguer interface {
+	Catalog() (footprint.Catalog, error)
 }
 
 // A Disconnecter is a store that keeps its connections from one reading to the next, until it is told to close them.
@@ -98,7 +110,9 @@ type Serial interface {
 	Plan() (*serial.Scenario, *serial.Script)
 	// Consult asks what the program does without faults. If references are missing for that,
 	// Consult does not return, and the world starts again once they have run.
-	Consult(question func(*serial.Spec) (missing []serial.Script))
+	Consult(serial.Question) (answer any)
+	// NoteAnswer is for a question that the world has answered by itself.
+	NoteAnswer(q serial.Question, answer any)
 	// Deliver hands over the result of a script.
 	Deliver(*serial.Reference)
 
@@ -118,6 +132,10 @@ type Serial interface {
 
 	// Targets returns the nodes of a storm that the test has not limited.
 	Targets() []api.Node
+	// NeedsCatalogs reports whether a sweep may want to know what the requests touch. It can tell only once it has got
+	// the catalogs of all servers that have one.
+	NeedsCatalogs() bool
+	SetCatalogs(map[string]footprint.Catalog)
 	// Mark tells sweeps and reports how far the scenario has come.
 	Mark(faults.Phase)
 	// Watch is called after healing. Until StopWatching, a plan may have further faults, and a sweep can plan them.
@@ -142,6 +160,11 @@ type Serial interface {
 	Stagger()
 	// Steps returns how many the world has taken.
 	Steps() uint64
+
+	// MayShareEnding reports whether the world may leave out all from its final requests on. It does if SharesEnding then
+	// says so, which is given the result of serial.Spec.Likeness.
+	MayShareEnding() bool
+	SharesEnding(likeness string) bool
 
 	// Report fails the world by the first finding that the test does not accept.
 	Report(v serial.Verdict, waited string)

@@ -24,6 +24,7 @@ const (
 	lacksReference       // workload.Serial has to run other worlds first
 	needsC               // a linked program has called C, so it has to run as a real one
 	staleScript          // the script of the case is for another program
+	needsEnding          // the test's own checks have failed in a world that has left out its ending
 	auditsAgain          // see program.audit
 )
 
@@ -40,6 +41,7 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 	config := p.kernelConfig(o, h)
 	args := worldArguments()
 	h.branch.enter(o)
+	endWatch := p.watchBasis(o)
 	cpuBefore := processes.OwnCPU()
 	o.result = kernel.Run(config, func() { p.runTestFunction(o, args, config.Steered != nil) })
 	o.cpu = processes.OwnCPU() - cpuBefore
@@ -48,6 +50,10 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 
 	reason := p.conclude(o, h, config.Steered)
 	w.over.Store(true)
+	endWatch()
+	if h.QuietSweep && c.Quiet {
+		usersBranches() // otherwise each branch of the sweep would look up their lines anew
+	}
 	if reason == noRetry {
 		o.maskSecrets()
 	}
@@ -111,7 +117,10 @@ func keptEvents(h worker.Options) int {
 func (w *World) observe(h worker.Options) {
 	sv := &w.injector.Surveyor
 	w.checksInput = h.Check
-	w.serial.onlyOwnData = h.OnlyOwnData
+	w.serial.onlyOwnData, w.serial.endings = h.OnlyOwnData, h.Endings
+	if h.NotesBasis {
+		w.serial.transcript = new(transcript)
+	}
 	w.injector.Meet = h.RecordTriggers
 	if h.RecordTriggers && h.Record {
 		sv.NoteCalls()
@@ -120,6 +129,9 @@ func (w *World) observe(h worker.Options) {
 		sv.SurveyCalls()
 	} else if h.ListCallSites != nil {
 		sv.SurveyForSweep(w.config.Strategy != kernel.FIFO)
+	}
+	if h.ListCallSites != nil && w.input.Quiet {
+		sv.LearnFootprints()
 	}
 	if h.ListSleeps {
 		sv.SurveySleeps()
@@ -182,7 +194,7 @@ func (p *program) kernelConfig(o *outcome, h how) kernel.Config {
 	if followsScript(c, h) {
 		config.Steered = &kernel.Schedule{Script: c.Script}
 	}
-	if o.asked.Cover || plansSweep(h.Options) {
+	if o.asked.Cover || plansSweep(h.Options) || h.Endings != nil || h.QuietSweep && c.Quiet {
 		config.Branches = &coverage.Branches
 	}
 	return config
@@ -267,6 +279,9 @@ func (p *program) conclude(o *outcome, h how, schedule *kernel.Schedule) retry {
 		o.failure.describeAssertion()
 	} else if !cut || o.result.Outcome != kernel.TimeLimit {
 		p.judgeEnd(o)
+	}
+	if o.failure != nil && w.serial.outcome.SharesEnding {
+		return needsEnding
 	}
 	if w.serial.leaveOutUnfitPair() || w.serial.overtaxesTest(o.failure) {
 		o.failure = nil

@@ -30,7 +30,7 @@ type programState struct {
 // State implements [branches.Program].
 func (p *program) State() any {
 	failedReferences := 0
-	for _, r := range p.byStart {
+	for _, r := range p.allReferences {
 		failedReferences += len(r.failed)
 	}
 	return programState{
@@ -62,7 +62,7 @@ func (p *program) Prepare(t pool.Task) {
 
 // ForgetReferences implements [branches.Program].
 func (p *program) ForgetReferences() {
-	for _, r := range p.byStart {
+	for _, r := range p.allReferences {
 		r.forget()
 	}
 }
@@ -81,8 +81,8 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 		h.script = scriptOf(b.Task)
 		o, reason := p.attempt(c, h)
 		if reason == noRetry {
-			if h.script != nil && o.reference() != nil {
-				b.Reference, _ = json.Marshal(o.reference()) // it is texts and numbers
+			if result := o.referenceWithBasis(); h.script != nil && result.Reference != nil {
+				b.Reference, _ = json.Marshal(result) // it is texts and numbers
 			}
 			h.Options = b.Task.Options
 			return p.followCutCircle(o, h).report()
@@ -152,10 +152,9 @@ func (w *World) timeOfLastFault(c plan.Case) (at time.Duration, ok bool) {
 func (b *branching) offerUnless(hasLater func(plan.Case) bool) {
 	w := b.outcome.world
 	b.offered = true
-	now, _ := kernel.Now()
-	work := results.Outcome{Steps: now.Step, RealCalls: w.real.calls, RealStarts: w.real.starts}
+	cost := w.costSoFar()
 	kernel.Pause(func() {
-		b.Offer(work.Cost(), func(t pool.Task) snapshot.Fit {
+		b.Offer(cost, func(t pool.Task) snapshot.Fit {
 			switch {
 			case !w.canAdopt(t.Case), !w.serial.canFollow(scriptOf(t)):
 				return snapshot.TooLate
@@ -176,6 +175,13 @@ func (b *branching) offerUnless(hasLater func(plan.Case) bool) {
 	kernel.Aside(func() { b.outcome.adopt(b.Task) })
 }
 
+// costSoFar returns the cost of a world that is running.
+func (w *World) costSoFar() time.Duration {
+	now, _ := kernel.Now()
+	work := results.Outcome{Steps: now.Step, RealCalls: w.real.calls, RealStarts: w.real.starts}
+	return work.Cost()
+}
+
 // canAdopt reports whether a paused world is also the beginning of the world of c.
 func (w *World) canAdopt(c plan.Case) bool {
 	return w.injector.CanReplace(c.Faults) && w.work.canAdopt(&w.input, &c) && w.serial.canAdopt(w.input.Scenario, c.Scenario)
@@ -185,7 +191,7 @@ func (w *World) canAdopt(c plan.Case) bool {
 func (o *outcome) adopt(t pool.Task) {
 	w := o.world
 	o.input, w.input = t.Case, w.config.caseOfWorld(t.Case)
-	o.asked.ListCallSites = t.ListCallSites
+	o.asked.ListCallSites, w.serial.endings = t.ListCallSites, t.Endings
 	w.injector.Replace(t.Faults)
 	w.work.setInput(t.Ops)
 }

@@ -108,6 +108,7 @@ func (c worldControl) EndHalfOpen() (ends []string) {
 }
 
 func (c worldControl) IsExact() bool { return c.w.config.ExactTime }
+func (c worldControl) IsQuiet() bool { return c.w.input.Quiet }
 
 func (c worldControl) Outside(f func()) {
 	kernel.Outside(func() {

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"strings"
+
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/serial"
@@ -124,6 +126,9 @@ func (w *World) aim(c site.Call) (start, end func()) {
 	w.databases.noteRequest(&c)
 	w.suite.noteSuiteCall(&c)
 	w.stores.noteCall(&c)
+	if c.Kind == site.Open && strings.HasSuffix(c.File, ".go") {
+		w.serial.readsSource = true
+	}
 	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
 		return nil, nil
 	}

@@ -28,7 +28,8 @@ type outcome struct {
 	shared   []string     // helper packages
 	asked    worker.Options
 	meter    *meter
-	cpu      time.Duration // of this process
+	cpu      time.Duration  // of this process
+	basis    *results.Basis // nil unless the outcome may be kept
 
 	preemptions *kernel.Preemptions // nil unless the schedule is minimized
 }
@@ -82,6 +83,9 @@ func (o *outcome) report() *pool.Outcome {
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  w.nodes.FormatStack,
+	}
+	if o.asked.NotesBasis {
+		out.Basis = o.basis
 	}
 	out.Effort = max(out.Cost(), o.cpu)
 	out.Obeyed, out.Excused = w.nodes.Exits()

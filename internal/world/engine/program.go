@@ -21,17 +21,19 @@ import (
 
 // A program is a test's function with its configuration. It implements [runner.Program].
 type program struct {
-	t          *testing.T
-	config     testConfig
-	fn         func(api.World)
-	wanted     *results.Failure // fails worlds, also if they accept it
-	audited    auditedWorld
-	references *references // for the start of the latest world
-	byStart    map[time.Time]*references
+	t       *testing.T
+	config  testConfig
+	fn      func(api.World)
+	wanted  *results.Failure // fails worlds, also if they accept it
+	audited auditedWorld
+
+	references    *references // for the latest world
+	allReferences map[circumstances]*references
 
 	baseline        func() *baseline.File // it may return nil
 	updatesBaseline bool
 
+	memory  memory
 	sharing sharing
 	lastC   choiceOfC         // of the latest world that has needed C
 	warn    func(text string) // see runner.Runner.Warn
@@ -47,11 +49,12 @@ func newProgram(t *testing.T, c testConfig, fn api.Func) (*program, *runner.Runn
 	r := runner.New(t, p, c.worlds(fn), flags)
 	p.warn, p.tellSlow = r.Warn, r.TellSlow
 	p.baseline, p.updatesBaseline = r.Baseline, r.UpdatesBaseline()
+	p.memory.open = r.OpenCache
 	if c.suite != nil {
 		c.suite.Listed = r.Baseline().Requests()
 	}
-	p.references = newReferences(c.startOf(plan.Case{}), r.References(), c.suite)
-	p.byStart = map[time.Time]*references{p.references.start: p.references}
+	p.references = newReferences(circumstances{start: c.startOf(plan.Case{})}, r.References(), c.suite)
+	p.allReferences = map[circumstances]*references{p.references.circumstances: p.references}
 	return p, r
 }
 
@@ -62,10 +65,10 @@ func NewProgram(t *testing.T, given api.Config, fn api.Func, warn func(text stri
 	if err != nil {
 		return nil, err
 	}
-	r := newReferences(c.startOf(plan.Case{}), nil, nil)
+	r := newReferences(circumstances{start: c.startOf(plan.Case{})}, nil, nil)
 	return &program{
 		t: t, config: c, fn: fn.Call, warn: warn, baseline: func() *baseline.File { return nil },
-		references: r, byStart: map[time.Time]*references{r.start: r},
+		references: r, allReferences: map[circumstances]*references{r.circumstances: r},
 	}, nil
 }
 
@@ -87,6 +90,11 @@ type how struct {
 // Run implements [runner.Program].
 func (p *program) Run(c plan.Case, h worker.Options) *pool.Outcome {
 	o := p.run(c, how{Options: h}).report()
+	if p.memory.isStale {
+		p.memory.isStale = false
+		p.ForgetReferences()
+		o = p.run(c, how{Options: h}).report()
+	}
 	o.InReferences, p.references.took = p.references.took, 0
 	return o
 }
@@ -97,6 +105,9 @@ func (p *program) run(c plan.Case, h how) *outcome { return p.followCutCircle(p.
 // runToVerdict may take several attempts, because a world can find out that it had to begin differently.
 func (p *program) runToVerdict(c plan.Case, h how) *outcome {
 	for {
+		if h.QuietSweep && p.references.spec != nil { // the first attempt has shown that the test has scenarios
+			c.Quiet = true
+		}
 		o, reason := p.attempt(c, h)
 		if reason == noRetry {
 			return o
@@ -117,6 +128,8 @@ func (p *program) prepareRetry(o *outcome, reason retry, c *plan.Case, h *how) {
 	case needsC:
 		h.withC = slices.Concat(w.containers.WithC, w.containers.Builds().NeedC)
 		p.lastC = choiceOfC{o.input, h.withC}
+	case needsEnding:
+		h.Endings = nil
 	case staleScript:
 		c.Script = nil
 	case auditsAgain: // p.audited has what the next attempt needs

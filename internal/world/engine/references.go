@@ -29,9 +29,15 @@ import (
 // that lacks a reference ends, and runs again afterwards. Most references are foreseen, and run first.
 // If one fails, it runs again in the place of each world that needs it, so that the report shows the run that has failed.
 
-// references belong to the worlds of one test that begin at the same time.
+// circumstances are the parts of a case that its references have too.
+type circumstances struct {
+	start time.Time
+	quiet bool
+}
+
+// references belong to the worlds of one test that have the same circumstances.
 type references struct {
-	start      time.Time
+	circumstances
 	spec       *serial.Spec // nil until a world has listed its requests
 	scenarios  []results.Scenario
 	comparison *results.Comparison
@@ -62,9 +68,9 @@ func (r *references) specOf(named *plan.Scenario) *serial.Spec {
 	return r.specs[w.Pair]
 }
 
-func newReferences(start time.Time, b *branches.References, s *suite.Suite) *references {
+func newReferences(c circumstances, b *branches.References, s *suite.Suite) *references {
 	return &references{
-		start: start, branches: b, suite: s,
+		circumstances: c, branches: b, suite: s,
 		resolved: make(map[string]*serial.Scenario),
 		failed:   make(map[string]bool),
 		own:      make(map[string]*serial.Reference),
@@ -75,12 +81,16 @@ func newReferences(start time.Time, b *branches.References, s *suite.Suite) *ref
 // selectReferences turns to the references for the world of a case. A saved failure may begin on another date than the
 // test's own worlds, and the program's data may depend on that.
 func (p *program) selectReferences(c plan.Case) {
-	start, last := p.config.startOf(c), p.references
-	if p.byStart[start] == nil {
-		p.byStart[start] = newReferences(start, last.branches, last.suite)
+	own, last := circumstances{p.config.startOf(c), c.Quiet}, p.references
+	if p.allReferences[own] == nil {
+		p.allReferences[own] = newReferences(own, last.branches, last.suite)
 	}
-	p.references = p.byStart[start]
-	p.references.dir = cmp.Or(p.references.dir, last.dir)
+	r := p.allReferences[own]
+	if r.spec == nil && last.spec != nil && r.start == last.start { // that saves the world which would list the requests
+		r.spec = serial.New(last.spec.Workload, r.start, r.lookUp)
+	}
+	r.dir = cmp.Or(r.dir, last.dir)
+	p.references = r
 }
 
 // register notes the requests that a world has listed, and reports whether they were known.
@@ -147,12 +157,12 @@ func (r *references) forget() {
 		}
 	}
 	dir := r.dir
-	*r = *newReferences(r.start, r.branches, r.suite)
+	*r = *newReferences(r.circumstances, r.branches, r.suite)
 	r.dir = dir
 }
 
 func (r *references) file(script serial.Script) string {
-	key := fmt.Append(nil, r.start.UnixNano(), script.Key())
+	key := fmt.Append(nil, r.start.UnixNano(), r.quiet, script.Key())
 	return filepath.Join(r.dir, fmt.Sprintf("%x.json", sha256.Sum256(key)))
 }
 
@@ -164,7 +174,7 @@ func caseOfScript(script *serial.Script, c plan.Case) plan.Case {
 	seed := prng.Seed(0).Name("reference").Num(uint64(script.Variation)).Uint64()
 	return plan.Case{
 		Seed: cmp.Or(script.Seed, seed), Luck: uint64(script.Twin.Schedule),
-		Given: true, Start: c.Start, Images: c.Images,
+		Given: true, Start: c.Start, Images: c.Images, Quiet: c.Quiet,
 	}
 }
 
@@ -176,7 +186,7 @@ func (p *program) runReference(script serial.Script, c plan.Case) bool {
 	}
 	defer runner.Busy()()
 	defer func(began time.Time) { r.took += time.Since(began) }(time.Now())
-	result := p.resultOf(script, c)
+	result := p.recallOrRun(script, c)
 	if result == nil {
 		r.failed[script.Key()] = true
 		return false
@@ -186,9 +196,19 @@ func (p *program) runReference(script serial.Script, c plan.Case) bool {
 	return true
 }
 
-// resultOf runs a script, and returns nil if that fails. Most scripts have the first variation, and so continue from a
-// snapshot. The others run from the start, and no alarm is raised without them.
-func (p *program) resultOf(script serial.Script, c plan.Case) *serial.Reference {
+// A referenceResult is what a script has led to. Reference is nil if it has failed, and Basis if it can't be kept.
+type referenceResult struct {
+	Reference *serial.Reference
+	Basis     *results.Basis
+}
+
+func (o *outcome) referenceWithBasis() referenceResult {
+	return referenceResult{o.reference(), o.basis}
+}
+
+// resultOf runs a script. Most scripts have the first variation, and so continue from a snapshot. The others run from
+// the start, and no alarm is raised without them.
+func (p *program) resultOf(script serial.Script, c plan.Case) (result referenceResult) {
 	t := pool.Task{Case: caseOfScript(&script, c)}
 	t.Reference = []byte(script.Key())
 	shared := p.references.branches
@@ -198,7 +218,7 @@ func (p *program) resultOf(script serial.Script, c plan.Case) *serial.Reference 
 	if script.Beginning() != (serial.Twin{}) {
 		shared = nil
 	}
-	if result := new(serial.Reference); json.Unmarshal(shared.Run(t), result) == nil {
+	if json.Unmarshal(shared.Run(t), &result) == nil {
 		return result
 	}
 	defer func(audited auditedWorld) { p.audited = audited }(p.audited)
@@ -208,7 +228,7 @@ func (p *program) resultOf(script serial.Script, c plan.Case) *serial.Reference 
 	if script.Steps != nil || script.IsSurvey() { // one without requests would show little of a branch
 		shared.Observe(t, o.report(), time.Since(began))
 	}
-	return o.reference()
+	return o.referenceWithBasis()
 }
 
 // scriptOf returns the script of a task, or nil if it is no reference.

@@ -9,10 +9,12 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
+	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/place"
 	"github.com/terrella-go/terrella/internal/world/trace"
@@ -39,18 +41,23 @@ type serialWorld struct {
 
 	// onlyOwnData says that the world reports no finding that its references have by themselves.
 	onlyOwnData bool
+	// endings is nil if the world has to run to its end.
+	endings *worker.Endings
+	// transcript is nil unless the world notes its basis.
+	transcript *transcript
 
-	begun      bool
-	usedSetup  bool         // of its scenario
-	usedSteps  bool         // likewise
-	again      bool         // the world has ended early, and has to start again
-	question   specQuestion // that it needs answered before
-	hasSkipped bool
-	watching   bool // see control.Serial.Watch
-	faults     int  // that had begun by then
-	reference  *serial.Reference
-	times      trace.Scenario
-	outcome    results.Serial
+	begun       bool
+	usedSetup   bool         // of its scenario
+	usedSteps   bool         // likewise
+	again       bool         // the world has ended early, and has to start again
+	question    specQuestion // that it needs answered before
+	hasSkipped  bool
+	readsSource bool // a node has opened a file of Go code
+	watching    bool // see control.Serial.Watch
+	faults      int  // that had begun by then
+	reference   *serial.Reference
+	times       trace.Scenario
+	outcome     results.Serial
 }
 
 // serialControl implements [control.Serial].
@@ -102,19 +109,30 @@ func (c serialControl) Plan() (*serial.Scenario, *serial.Script) {
 	c.w.branch.offer()
 	s := &c.w.serial
 	s.usedSteps = true
+	s.outcome.Beginning = c.w.costSoFar()
 	if s.script == nil && s.references.suite == nil {
 		c.w.serial.checkWorking()
 	}
 	return s.scenario, s.script
 }
 
-func (c serialControl) Consult(q func(*serial.Spec) []serial.Script) {
+func (c serialControl) Consult(q serial.Question) (answer any) {
 	s := &c.w.serial
 	var missing []serial.Script
-	kernel.Outside(func() { missing = q(s.spec) })
+	kernel.Outside(func() { answer, missing = s.spec.Answer(s.scenario, q) })
 	if missing != nil {
-		s.again, s.question = true, q
+		s.again, s.question = true, answering(s.scenario, q, &answer)
 		kernel.Stop()
+	}
+	c.NoteAnswer(q, answer)
+	return answer
+}
+
+// answering returns a function that stores the answer to a question.
+func answering(sc *serial.Scenario, q serial.Question, answer *any) specQuestion {
+	return func(spec *serial.Spec) (missing []serial.Script) {
+		*answer, missing = spec.Answer(sc, q)
+		return missing
 	}
 }
 
@@ -129,10 +147,19 @@ func (c serialControl) Targets() (nodes []api.Node) {
 	return nodes
 }
 
+func (c serialControl) SetCatalogs(catalogs map[string]footprint.Catalog) {
+	c.w.injector.Surveyor.Catalogs = catalogs
+}
+
+func (c serialControl) NeedsCatalogs() bool { return c.w.input.Quiet && c.w.serial.script == nil }
+
 func (c serialControl) Mark(phase faults.Phase) {
 	w, times := c.w, &c.w.serial.times
 	switch phase {
 	case faults.Storming:
+		if w.serial.endings != nil {
+			kernel.Aside(coverage.Branches.Restart)
+		}
 		if w.config.suite != nil && w.input.Faults == nil && c.databases() != nil { // SQLite is called under a lock
 			w.injector.Surveyor.SurveyRequestLocks()
 		}
@@ -141,6 +168,8 @@ func (c serialControl) Mark(phase faults.Phase) {
 				w.injector.Surveyor.Transactional = append(w.injector.Surveyor.Transactional, n.Name)
 			} else if storage.Outside || n.IsExternal() {
 				w.injector.Surveyor.Outsiders = append(w.injector.Surveyor.Outsiders, n.Name)
+			} else if n.Client {
+				w.injector.Surveyor.Clients = append(w.injector.Surveyor.Clients, n.Name)
 			}
 		}
 	case faults.Requesting:
@@ -281,7 +310,10 @@ func (o *outcome) serialResult() *results.Serial {
 		return nil
 	}
 	out := s.outcome
-	out.Scenarios, out.Comparison = s.references.scenarios, s.references.comparison
+	out.Comparison = s.references.comparison
+	if survey := o.asked.ListCallSites; survey == nil || !survey.OnlyRequest {
+		out.Scenarios = s.references.scenarios
+	}
 	out.Warnings = slices.Compact(slices.Sorted(slices.Values(out.Warnings)))
 	out.Known = o.world.accepted.known
 	if o.failure != nil {

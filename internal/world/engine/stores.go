@@ -104,6 +104,8 @@ func (c serialControl) Stores() map[string][]control.Store {
 	return all
 }
 
+func (c worldControl) OpenStore(node string) control.Store { return c.w.stores.opened[node] }
+
 func (c serialControl) databases() (all []*sqlite.Database) {
 	c.w.stores.locked(func() { all = slices.Clone(c.w.stores.sqlite) })
 	return all

@@ -181,24 +181,32 @@ func (c suiteControl) Pair() serial.Workload {
 }
 
 func (c suiteControl) Other() (other *serial.Request) {
-	pair := c.Pair().Pair
+	s, pair := &c.w.serial, c.Pair().Pair
 	if pair.Other == "" {
 		return nil
 	}
-	kernel.Outside(func() {
-		script := serial.ListingOf(pair.Test)
-		if own := c.w.serial.script; own != nil {
-			script = own.Listing()
-		}
-		listing := cmp.Or(c.w.serial.references.lookUp(script), new(serial.Reference))
-		if i := slices.IndexFunc(listing.Requests, func(r serial.Request) bool { return r.ID == pair.Other }); i >= 0 {
-			other = &listing.Requests[i]
-		}
-	})
+	kernel.Outside(func() { other = s.references.otherRequest(pair, s.script) })
 	if other == nil {
 		c.LeaveOut(pair.Test + " does not send " + pair.Other)
 	}
 	return other
+}
+
+// otherRequest returns the second request of a pair, as its test sends it. It returns nil if there is none. The script is
+// nil unless a reference asks.
+func (r *references) otherRequest(pair serial.Pair, script *serial.Script) *serial.Request {
+	if pair.Other == "" {
+		return nil
+	}
+	ofListing := serial.ListingOf(pair.Test)
+	if script != nil {
+		ofListing = script.Listing()
+	}
+	listing := cmp.Or(r.lookUp(ofListing), new(serial.Reference))
+	if i := slices.IndexFunc(listing.Requests, func(r serial.Request) bool { return r.ID == pair.Other }); i >= 0 {
+		return &listing.Requests[i]
+	}
+	return nil
 }
 
 func (c suiteControl) Go(n api.Node, draw uint64, f func()) {

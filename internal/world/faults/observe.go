@@ -3,14 +3,17 @@ package faults
 import (
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // A Surveyor notes what the program of a world does while storms last, such as its calls, its timers and its locks. It
 // changes no run, and notes only what it has been asked for. The lock of Injector.sites guards it.
 type Surveyor struct {
-	// Transactional and Outsiders name nodes for a sweep of workload.Serial; see control.Storage.
-	Transactional, Outsiders []string
+	// These name nodes for a sweep of workload.Serial; see control.Storage for the first two.
+	Transactional, Outsiders, Clients []string
+	// Catalogs has those of the databases, by their nodes. It is nil unless footprints can be believed.
+	Catalogs map[string]footprint.Catalog
 
 	in     *Injector
 	calls  *callLog     // nil unless NoteCalls was called
@@ -20,16 +23,24 @@ type Surveyor struct {
 	locks  *lockSurvey  // nil unless SurveyForSweep has asked, and once a node has used its disk or the network
 	sleeps *sleepSurvey // nil unless SurveySleeps was called
 
+	traffic *traffic // nil unless LearnFootprints was called
+
 	surveysLocks bool
 	onlyCalls    bool          // see SurveyCalls
 	requestLocks *requestLocks // nil until a storm of workload.Serial begins
 }
 
 // A Planner turns the notes on a world that has ended into the faults of a sweep.
-type Planner struct{ *Surveyor }
+type Planner struct {
+	*Surveyor
+	modules map[string]bool    // see transports
+	queries map[[2]string]bool // see onlyQueries; by server and SQL
+}
 
 // Planner returns the planner for the notes so far.
-func (sv *Surveyor) Planner() *Planner { return &Planner{sv} }
+func (sv *Surveyor) Planner() *Planner {
+	return &Planner{Surveyor: sv, queries: make(map[[2]string]bool)}
+}
 
 // SurveyForSweep is Survey, and also notes the program's clocks and timeouts, and on request its locks
 // and channels. It is called before Start.

@@ -28,7 +28,7 @@ func (sv *Surveyor) Enter(p Phase) {
 	sv.survey.phase = p
 	sv.survey.hasJob = sv.survey.hasJob || p == Working
 	if p == Storming && sv.surveysLocks {
-		sv.requestLocks = &requestLocks{visits: make(map[string]int)}
+		sv.requestLocks = &requestLocks{visits: make(map[string]int), taken: make(map[takenLock]bool)}
 	}
 	sv.in.setHooks()
 }

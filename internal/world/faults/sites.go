@@ -67,10 +67,11 @@ func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 	kernel.Aside(func() {
 		stack, path := site.Here(call.Kind)
 		c := &reached{call, who, stack, path, in.now()}
+		c.Data = nil
 		if in.BeforeCall != nil {
 			in.BeforeCall(c.at)
 		}
-		due, stall = in.due(c)
+		due, stall = in.due(c, call.Data)
 		if due != nil {
 			target = in.targetOf(c)
 		}
@@ -95,7 +96,7 @@ func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 }
 
 // due returns the faults that begin at a call, and what a stall has it wait for.
-func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
+func (in *Injector) due(c *reached, data []byte) (due []Fault, stall chan struct{}) {
 	s := &in.sites
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +118,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 			in.mu.Unlock()
 		}
 	}
-	in.Surveyor.survey.add(c, due)
+	in.Surveyor.survey.add(c, in.Surveyor.noteTraffic(c, data), due)
 	in.Surveyor.survey.noteUnsynced(c, in.cluster)
 	for _, f := range due {
 		f.When = When{At: c.at + f.When.Plus}

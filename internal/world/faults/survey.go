@@ -19,6 +19,7 @@ type survey struct {
 	// unanswered has the delivered request on each connection that still waits for its response.
 	unanswered map[connection]*surveyedCall
 	writers    map[string]bool // the nodes that change their disks
+	swept      map[string]bool // the nodes that have made a call which a storm could strike
 	calls      []*surveyedCall
 	aimed      map[string]*surveyedCall // at which faults have begun, by their lines
 	struck     []struck                 // the faults whose moments have come
@@ -67,6 +68,7 @@ type surveyedCall struct {
 	site          *surveyedSite
 	peer          string
 	statement     statement
+	message       message
 	before        *surveyedCall // the previous request on its connection
 	answer        *surveyedCall // the first that has followed a request on its connection
 	request       *surveyedCall // that it is the first answer to
@@ -98,7 +100,7 @@ func (sv *Surveyor) Survey() {
 		sites: make(map[surveyedID]*surveyedSite), byNode: make(map[nodeCall][]*surveyedCall),
 		latest: make(map[connection]*surveyedCall), writers: make(map[string]bool),
 		aimed: make(map[string]*surveyedCall), syncs: make(map[string]int),
-		unanswered: make(map[connection]*surveyedCall),
+		unanswered: make(map[connection]*surveyedCall), swept: make(map[string]bool),
 	}
 }
 
@@ -111,7 +113,7 @@ func (s *Storm) sweeps(node string) bool {
 
 // add notes a call, if a storm could strike it or if it may be the answer to such a call. Some
 // faults may begin at it. The survey may be nil.
-func (s *survey) add(c *reached, due []Fault) {
+func (s *survey) add(c *reached, m message, due []Fault) {
 	if s == nil || len(s.storms) == 0 || c.Kind == site.Receive {
 		return
 	}
@@ -128,10 +130,11 @@ func (s *survey) add(c *reached, due []Fault) {
 		return
 	}
 	at, own := s.site(c, i >= 0), nodeCall{c.Node, c.Kind}
-	call := &surveyedCall{recentCall: recentCall{*c, &at.target}, site: at, phase: s.phase}
+	call := &surveyedCall{recentCall: recentCall{*c, &at.target}, site: at, message: m, phase: s.phase}
 	call.number, call.index = len(s.calls), len(s.byNode[own])
 	if i >= 0 {
 		call.storm = s.storms[i]
+		s.swept[c.Node] = true
 	}
 	if call.Conn = nil; c.Conn != nil { // the survey must keep no connection alive
 		call.peer = c.Conn.PeerHost()

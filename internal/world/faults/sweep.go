@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
@@ -19,6 +20,10 @@ type Sweep struct {
 	Writes                []Write        `json:",omitempty"`
 	// Functions are the user's functions that work for the scenario of such a world; see site.Path.
 	Functions []string `json:",omitempty"`
+	// Footprint is what that work touches.
+	Footprint footprint.Set `json:",omitzero"`
+	// Routine has the lines that write even while the system is idle; see [Write].
+	Routine []string `json:",omitempty"`
 	// Struck is the last fault of the world's own plan, or nil if that has not begun.
 	Struck *Hit `json:",omitempty"`
 	// Truncated says that the world has made more calls than a survey notes.

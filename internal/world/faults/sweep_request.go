@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
@@ -32,6 +33,8 @@ type RequestFault struct {
 	Replicated bool `json:",omitempty"`
 	// Embedded says of a hold that its process may have a store of its own.
 	Embedded bool `json:",omitempty"`
+	// Touches is for a stall or a hold. Unless another request conflicts with it, that request may as well come later.
+	Touches footprint.Set `json:",omitzero"`
 }
 
 // A Write is a line of a program that may change something outside of its process.
@@ -84,6 +87,8 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 	}
 	working := pl.workingCalls(writes)
 	calls, later := representatives(working, writes), false
+	whole, atStalls := pl.footprints(working, calls, writes)
+	out.Footprint = whole
 	seen := make(map[string]int)
 	for _, c := range calls {
 		step := stepOf(c, writes(c))
@@ -101,6 +106,9 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 			if f, ok := pl.strikeAt(c, &st); ok && (st.effect != Stalled || c.Command() != "begin") {
 				atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], i))
 				out.OfRequest = append(out.OfRequest, atCall)
+				if st.effect == Stalled {
+					out.OfRequest[len(out.OfRequest)-1].Touches = atStalls[c]
+				}
 			}
 		}
 		for _, f := range pl.apiFaults(c) {
@@ -112,7 +120,7 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 	out.OfRequest = append(out.OfRequest, pl.requestHolds(calls)...)
 	onlyReads := func(c *surveyedCall) bool { return !writes(c) }
 	out.OfRequest = append(out.OfRequest, pl.serverCrashes(slices.DeleteFunc(calls, onlyReads))...)
-	out.Writes = pl.writtenLines(working, writes)
+	out.Writes, out.Routine = pl.writtenLines(working, writes), pl.routineLines()
 	for _, c := range working {
 		out.Functions = append(out.Functions, c.path.Functions...)
 	}
@@ -208,7 +216,7 @@ func (pl *Planner) writeDetector() func(*surveyedCall) bool {
 		case c.besideDelivery:
 			return c.delivery == deliveredWrite
 		case c.Kind == site.Request && syncsCommits[c.peer]:
-			return c.synced || c.Commits()
+			return c.synced && !pl.onlyQueries(c) || c.Commits() // another session may have caused the sync
 		case c.Kind == site.Write, c.Creates:
 			return pl.survey.syncs[c.Node] == 0
 		}

@@ -3,6 +3,7 @@ package faults
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
@@ -14,6 +15,13 @@ import (
 type requestLocks struct {
 	visits map[string]int // by function, as holds count them
 	all    []requestLock
+	// taken has the locks until the request's work is done. It is true for those that the idle system takes too.
+	taken map[takenLock]bool
+}
+
+type takenLock struct {
+	lock *site.Lock
+	path *site.Path
 }
 
 // A requestLock is the first scheduling point that one line of the program has reached.
@@ -26,7 +34,11 @@ type requestLock struct {
 
 // notesRequestLocks is called with the lock of the sites held.
 func (sv *Surveyor) notesRequestLocks() bool {
-	return sv.requestLocks != nil && sv.survey.phase <= Requesting
+	last := Requesting
+	if sv.traffic != nil && len(sv.in.sites.struck) == 0 {
+		last = Idling
+	}
+	return sv.requestLocks != nil && sv.survey.phase <= last
 }
 
 func (sv *Surveyor) noteRequestLock(node string, v kernel.Visit, stack *site.Stack, path *site.Path) {
@@ -34,6 +46,10 @@ func (sv *Surveyor) noteRequestLock(node string, v kernel.Visit, stack *site.Sta
 	s.visits[stack.Funcs[0]]++
 	isKnown := func(other requestLock) bool { return other.path.Key == path.Key }
 	isSwept := sv.survey.stormOf(node, now) != nil && !slices.Contains(sv.Outsiders, node)
+	if isSwept && sv.traffic != nil && sv.survey.phase >= Requesting {
+		at := takenLock{site.LockHere(), path}
+		s.taken[at] = s.taken[at] || sv.survey.phase == Idling
+	}
 	isOfRequest := sv.survey.phase == Requesting && path.Key != "" && isSwept
 	if !isOfRequest || len(s.all) == maxLockSites || slices.ContainsFunc(s.all, isKnown) {
 		return
@@ -58,10 +74,28 @@ func (pl *Planner) requestHolds(calls []*surveyedCall) (list []RequestFault) {
 		usesServer := func(c *surveyedCall) bool { return onNode(c) && c.site.swept && c.storm.storm.isServer(c.peer) }
 		f := at.holds([]lockVisit{at.visit}, kernel.LongestHold)[0]
 		f.Inject, f.Effect = 1, Stalled
-		list = append(list, RequestFault{
+		hold := RequestFault{
 			SweptFault: f, Site: at.site(), Key: hash(Hold + at.path.Key), Awaited: true,
 			Embedded: pl.survey.writers[at.node] || !slices.ContainsFunc(pl.survey.calls, usesServer),
-		})
+		}
+		if hold.Embedded || pl.mayGuardData(at.path) {
+			hold.Touches = footprint.Anything()
+		}
+		list = append(list, hold)
 	}
 	return list
+}
+
+// mayGuardData reports whether a line of the program takes a lock through which another request can affect it. A hold
+// at any other line does the same as a stall at the next call.
+func (pl *Planner) mayGuardData(line *site.Path) bool {
+	if pl.traffic == nil {
+		return true
+	}
+	for at := range pl.requestLocks.taken {
+		if at.path.Key == line.Key && pl.guardsData(at.lock) {
+			return true
+		}
+	}
+	return false
 }

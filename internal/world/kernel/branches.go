@@ -15,7 +15,8 @@ type Branches struct {
 	// little, and such Branches may serve one world after another.
 	Events *uint64
 
-	noted branches
+	noted   branches
+	earlier []uintptr // see Restart
 }
 
 // rare is how many times a group of goroutines may take a branch for each of them to be noted. Of more frequent
@@ -59,10 +60,8 @@ func (b *Branches) prepare() *branches {
 		if b.noted.set == nil {
 			b.noted.set, b.noted.filled = make([]uintptr, 2*mostInSet), make([]uint32, 0, mostInSet)
 		}
-		for _, at := range b.noted.filled {
-			b.noted.set[at] = 0
-		}
-		b.noted.filled = b.noted.filled[:0]
+		b.Restart()
+		b.earlier = b.earlier[:0]
 		return &b.noted
 	}
 	b.noted = branches{
@@ -78,8 +77,29 @@ type Branch uintptr
 // Frame returns where it begins.
 func (b Branch) Frame() Frame { return caller(uintptr(b)) }
 
-// Set yields the branches that a world without Events has taken.
+// Set yields the branches that a world without Events has taken. After a restart, some may come twice.
 func (b *Branches) Set(yield func(Branch) bool) {
+	for _, pc := range b.earlier {
+		if !yield(Branch(pc)) {
+			return
+		}
+	}
+	b.SinceRestart(yield)
+}
+
+// Restart begins anew to note the branches of such a world, for [Branches.SinceRestart] and [Branches.Len].
+//
+//go:norace
+func (b *Branches) Restart() {
+	for _, at := range b.noted.filled {
+		b.earlier = append(b.earlier, b.noted.set[at])
+		b.noted.set[at] = 0
+	}
+	b.noted.filled = b.noted.filled[:0]
+}
+
+// SinceRestart yields the branches that such a world has taken since it began, or since the latest restart.
+func (b *Branches) SinceRestart(yield func(Branch) bool) {
 	for _, at := range b.noted.filled {
 		if !yield(Branch(b.noted.set[at])) {
 			return

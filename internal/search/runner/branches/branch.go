@@ -155,6 +155,9 @@ func fixedPart(t pool.Task) string {
 	if survey := t.ListCallSites; survey != nil {
 		t.ListCallSites = &worker.Survey{Operations: survey.Operations} // its other fields matter only at the end
 	}
+	if t.Endings != nil {
+		t.Endings = new(worker.Endings)
+	}
 	return string(encodeTask(t))
 }
 

@@ -16,14 +16,14 @@ const (
 	tasksPerBatch = 4 // that are done, for each task of the next batch
 )
 
-// order returns the indexes of some tasks, in the order in which they are to run.
-func order(tasks []pool.Task) []int {
+// order returns the indexes of some tasks, in the order in which they are to run. So many have run before.
+func order(tasks []pool.Task, earlier int) []int {
 	indexes := make([]int, len(tasks))
 	for i := range indexes {
 		indexes[i] = i
 	}
 	for done := 0; done < len(tasks); {
-		size := min(max(done/tasksPerBatch, 1), maxBatch, len(tasks)-done)
+		size := min(max((earlier+done)/tasksPerBatch, 1), maxBatch, len(tasks)-done)
 		slices.SortStableFunc(indexes[done:done+size], func(a, b int) int {
 			return compareCases(&tasks[a].Case, &tasks[b].Case)
 		})

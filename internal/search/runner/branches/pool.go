@@ -171,7 +171,7 @@ func (p *Pool) round(tasks []pool.Task, cores int) iter.Seq[*pool.Outcome] {
 			}
 		}()
 		attempts, next := make([]*attempt, len(tasks)), 0
-		for i, a := range runAhead(stacks, tasks) {
+		for i, a := range runAhead(stacks, tasks, order(tasks, p.tried)) {
 			attempts[i] = a
 			for ; next < len(tasks) && attempts[next] != nil; next++ {
 				o := p.settle(tasks[next], attempts[next])
@@ -187,8 +187,9 @@ func (p *Pool) round(tasks []pool.Task, cores int) iter.Seq[*pool.Outcome] {
 	}
 }
 
-// runAhead runs tasks on some stacks, and yields what has come of each with its index, in any order.
-func runAhead(stacks []*stack, tasks []pool.Task) iter.Seq2[int, *attempt] {
+// runAhead runs tasks on some stacks, in the order of their indexes. It yields what has come of each with its index, as
+// soon as that is known.
+func runAhead(stacks []*stack, tasks []pool.Task, indexes []int) iter.Seq2[int, *attempt] {
 	const ahead = 4 // worlds of each stack, while the test's own process is busy
 	type done struct {
 		index int
@@ -196,7 +197,7 @@ func runAhead(stacks []*stack, tasks []pool.Task) iter.Seq2[int, *attempt] {
 	}
 	return func(yield func(int, *attempt) bool) {
 		waiting := make(chan int, len(tasks))
-		for _, i := range order(tasks) {
+		for _, i := range indexes {
 			waiting <- i
 		}
 		close(waiting)

@@ -41,6 +41,10 @@ type Options struct {
 	SweepOnly bool
 	// Snapshots lets worlds that share their beginning continue from a snapshot.
 	Snapshots bool
+	// Prune lets a sweep of workload.Serial leave out the work that can't change its verdict.
+	Prune bool
+	// Shard is the part of such a sweep that this run takes.
+	Shard Shard
 	// KeepGoing has a test go on after a failure.
 	KeepGoing bool
 	// Baseline says what becomes of the known failures of a test.
@@ -60,6 +64,25 @@ type Options struct {
 	Mutate string
 	// Mutated says that -sim.mutate is set, if only to count marked points.
 	Mutated bool
+}
+
+// A Shard is the part with a Number, from 1, of some Count. The zero Shard is the whole.
+type Shard struct{ Number, Count int }
+
+// IsPart reports whether there are other shards.
+func (s Shard) IsPart() bool { return s.Count > 1 }
+
+func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number, s.Count) }
+
+func (o *Options) readShard(text string) error {
+	number, count, _ := strings.Cut(text, "/")
+	n, numberErr := strconv.Atoi(number)
+	all, countErr := strconv.Atoi(count)
+	if numberErr != nil || countErr != nil || n < 1 || n > all {
+		return fmt.Errorf("%q is no part; want one from 1/4 to 4/4 if there are four", text)
+	}
+	o.Shard = Shard{n, all}
+	return nil
 }
 
 // A BaselineMode is a value of -sim.baseline.
@@ -105,6 +128,11 @@ func (o *Options) Register() error {
 	flag.BoolVar(&o.Snapshots, "sim.snapshots", true,
 		"run the beginning that costly worlds share only once, and continue each of them from a snapshot; "+
 			"with -sim.snapshots=false, each world runs from the start")
+	flag.BoolVar(&o.Prune, "sim.prune", true,
+		"have the sweep of workload.Serial leave out the races that have no conflict, the endings that an equal world "+
+			"has passed, and the housekeeping of servers; with -sim.prune=false, it runs all of that")
+	flag.Func("sim.part",
+		"run only this `part` of the sweep of workload.Serial, such as 2/4 for the second of four CI jobs", o.readShard)
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.Func("sim.baseline",
@@ -208,7 +236,7 @@ func workingDirectory() string {
 var flagNames = []string{
 	"seed", "runs", "sweep", "keepgoing", "parallel", "trace", "cover", "hashes", "verify", "replay", "dir",
 	"shrinktime", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
-	"baseline", "overview", "since",
+	"baseline", "overview", "since", "prune", "part",
 }
 
 // flagsVariable holds flags, one a line, from `terrella test`: it can't know which of the tests that
@@ -232,6 +260,16 @@ func (o *Options) Note() {
 			os.Remove(notes.Value.String())
 		}
 	}
+}
+
+// IsOwnVariable reports whether a variable only stands for flags, or says where a run is to leave its results.
+func IsOwnVariable(name string) bool {
+	rest, isOwn := strings.CutPrefix(name, "TERRELLA_")
+	return isOwn && slices.Contains(flagNames, strings.ToLower(rest)) || slices.Contains(ownVariables, name)
+}
+
+var ownVariables = []string{
+	flagsVariable, shell.DirVariable, "TERRELLA_INTEGRATION", "GITHUB_RUN_ID", "GITHUB_STEP_SUMMARY",
 }
 
 func variable(name string) string { return "TERRELLA_" + strings.ToUpper(name) }

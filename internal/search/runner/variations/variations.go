@@ -230,7 +230,7 @@ func (v *Varier) far(number uint64) plan.Case {
 // seed draws everything anew, first from the seed that has failed.
 func (v *Varier) seed(number uint64) plan.Case {
 	if number == 0 {
-		return plan.Case{Seed: v.Seed, Start: v.Start, Scenario: v.Scenario}
+		return plan.Case{Seed: v.Seed, Start: v.Start, Scenario: v.Scenario, Quiet: v.Quiet}
 	}
 	seed := v.stream("seeds", number).Uint64()
 	// Its failure may be far rarer in other worlds, which would then pass for a fix. The same is true of any race once
@@ -238,7 +238,7 @@ func (v *Varier) seed(number uint64) plan.Case {
 	if v.holds() || v.Preemptions() != nil && number%2 == 0 {
 		seed = prng.Holding(seed)
 	}
-	return plan.Case{Seed: seed, Start: v.Start, Scenario: v.Scenario}
+	return plan.Case{Seed: seed, Start: v.Start, Scenario: v.Scenario, Quiet: v.Quiet}
 }
 
 // Exceeds reports whether a variation has left the limits of the test, which its origin keeps.

@@ -48,6 +48,17 @@ func frameAt(pc uintptr) *frame {
 	return f
 }
 
+// OwnLine returns the function and the line of an address in the user's code, as a [Path.Key] has them. It returns ""
+// for any other address.
+func OwnLine(pc uintptr) string {
+	stacks.mu.Lock()
+	defer stacks.mu.Unlock()
+	if f := frameAt(pc); f.ofUser {
+		return fmt.Sprintf("%s+%d", f.function, f.offset)
+	}
+	return ""
+}
+
 func isStandard(f *frame) bool         { return f.standard }
 func isStandardToStorms(f *frame) bool { return f.standardToStorms }
 

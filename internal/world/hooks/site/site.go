@@ -52,6 +52,8 @@ type Call struct {
 	// so that nothing keeps the program's buffer.
 	Size int
 	Head [24]byte
+	// Data has all that a request sends. It is the program's buffer, so an Aim must not keep it.
+	Data []byte
 }
 
 // An Aim is told of each call. It returns what the caller has to run at the start of the call, and what at its

@@ -53,6 +53,9 @@ func (s Socket) reach(kind string, data []byte) (end func()) {
 	}
 	c := Call{Kind: kind, Conn: s.Stream, Size: len(data)}
 	copy(c.Head[:], data)
+	if kind == Request {
+		c.Data = data
+	}
 	if l := s.Latest; l != nil {
 		if fromClient := kind == Request || kind == Receive && s.Accepted; !fromClient {
 			data = nil

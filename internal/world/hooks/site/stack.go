@@ -27,6 +27,8 @@ type Stack struct {
 	Within string
 	// Library is the function that Within names, without its place.
 	Library string
+	// Libraries are the packages that the user's code has called, the innermost first. Without such code, they are all.
+	Libraries []string
 	// File and Line are those of the innermost call in the user's code, if there is one.
 	File string
 	Line int
@@ -42,6 +44,7 @@ type resolved struct {
 	own       []ownCall // the innermost first
 	libraries []string  // the packages that the user's code has called, or all if there is none
 	paths     map[kernel.StackID]*Path
+	lock      Lock
 }
 
 // stacks holds what follows from the binary alone, so all worlds share it.
@@ -67,27 +70,33 @@ const deepest = 100
 // the user's code that has led to that call. The kind is "" for any other place. The caller is inside
 // kernel.Unmarked.
 func Here(kind string) (*Stack, *Path) {
-	hash := kernel.StackHash()
 	stacks.mu.Lock()
 	defer stacks.mu.Unlock()
-	r := stacks.byHash[hash]
-	if r == nil {
-		var pcs [deepest]uintptr
-		callers := pcs[:runtime.Callers(2, pcs[:])]
-		r = read(callers, isStandard)
-		r.Stack = intern(r.Stack)
-		r.ofCalls = r.Stack
-		if slices.ContainsFunc(callers, differsForStorms) {
-			r.ofCalls = intern(read(callers, isStandardToStorms).Stack)
-		}
-		if hash != 0 {
-			stacks.byHash[hash] = r
-		}
-	}
+	r := resolveHere()
 	if kind == "" {
 		return r.Stack, r.pathOf(kind)
 	}
 	return r.ofCalls, r.pathOf(kind)
+}
+
+// resolveHere returns the stack of its caller's caller. The lock of stacks is held.
+func resolveHere() *resolved {
+	hash := kernel.StackHash()
+	if r := stacks.byHash[hash]; r != nil {
+		return r
+	}
+	var pcs [deepest]uintptr
+	callers := pcs[:runtime.Callers(3, pcs[:])]
+	r := read(callers, isStandard)
+	r.Stack = intern(r.Stack)
+	r.ofCalls, r.lock = r.Stack, lockOf(callers, r.libraries)
+	if slices.ContainsFunc(callers, differsForStorms) {
+		r.ofCalls = intern(read(callers, isStandardToStorms).Stack)
+	}
+	if hash != 0 {
+		stacks.byHash[hash] = r
+	}
+	return r
 }
 
 // intern returns the one stack that stands for all with the same lines.
@@ -160,7 +169,7 @@ func read(pcs []uintptr, isStandard func(*frame) bool) *resolved {
 	if own.Text = describe(own.Funcs, own.Places, users); users == nil {
 		own.Text = describe(own.Funcs[inner:], own.Places[inner:], nil)
 	}
-	own.Funcs = slices.Compact(own.Funcs)
+	own.Funcs, own.Libraries = slices.Compact(own.Funcs), r.libraries
 	return r
 }
 

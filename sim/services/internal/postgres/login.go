@@ -12,8 +12,8 @@ import (
 )
 
 // openTransactions is for [image.SQL].
-const openTransactions = `select pid || ' ' || state_change, host(client_addr), client_port, query from pg_stat_activity
-where state like 'idle in transaction%' order by xact_start`
+const openTransactions = `select format(E'%s %s\t%s\t%s\t%s', pid, state_change, host(client_addr), client_port, query)
+from pg_stat_activity where state like 'idle in transaction%' order by xact_start`
 
 // offerLogin lets a test log in as the user who has made the schema.
 func (p *postgres) offerLogin() {

@@ -30,6 +30,13 @@ func defaults(sockets string) []server.Setting {
 	}
 }
 
+// quietSettings keep the server from waking up by itself, which would take most of the time of a short world.
+var quietSettings = []server.Setting{
+	{Name: "autovacuum", Value: "off"},
+	{Name: "checkpoint_timeout", Value: "1d"},
+	{Name: "bgwriter_delay", Value: "10s"},
+}
+
 // imageSockets is where an image has its sockets. Clients of Debian look in the first directory, and others in
 // the second.
 const imageSockets = "/run/postgresql,/tmp"
@@ -48,6 +55,11 @@ func (p *postgres) serve() {
 		p.Command = append(p.Command, "-c", "recovery_init_sync_method=syncfs") // or it opens and syncs each file
 	}
 	p.Command = append(p.Command, p.args...)
+	for _, q := range quietSettings {
+		if p.setting(q.Name) == "" {
+			p.Quiet = append(p.Quiet, "-c", q.Name+"="+q.Value)
+		}
+	}
 	p.Env = append(p.Env, "PGDATA="+p.data)
 	p.Stale = []string{p.data + "/postmaster.pid"} // no other server runs here, and a crash can tear it
 	p.Ready = func() bool { return isReady(p.data) }

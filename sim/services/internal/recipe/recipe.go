@@ -40,6 +40,7 @@ type Recipe struct {
 	Log     *image.Log
 
 	Command []string // nil if a problem leaves nothing to run
+	Quiet   []string // arguments that turn its housekeeping off; they go before all others
 	Env     []string // that the image sets, as "NAME=value"; it has the PATH
 	Dir     string
 	Tmpfs   []string

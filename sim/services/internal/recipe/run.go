@@ -94,6 +94,9 @@ func (r *Runner) Serve(ctx context.Context, s *server.Instance, n *sim.Node) err
 		}
 	}
 	command := r.Command
+	if s.IsQuiet {
+		command = slices.Concat(command[:1], r.Quiet, command[1:])
+	}
 	if r.BeforeStart != nil {
 		if command, err = r.BeforeStart(s, slices.Clip(command)); err != nil {
 			return err

@@ -30,6 +30,7 @@ type Instance struct {
 	Options   Options
 	Kind      Described
 	Container control.Container
+	IsQuiet   bool // see control.Inside
 
 	// Admit may be nil. It runs on the node before each start of a real program, waits for as long as that must not
 	// run, and returns further arguments for it.
@@ -141,7 +142,7 @@ func Start(w *sim.World, c control.Container, k Kind, list ...Option) *Instance 
 // New is the first half of Start. It takes the options, and fills in the container's disk.
 func New(w *sim.World, c control.Container, k Kind, list ...Option) *Instance {
 	s := &Instance{
-		Name: c.Name, Kind: k, Container: c, test: w.Name(),
+		Name: c.Name, Kind: k, Container: c, IsQuiet: control.OfWorld(w).IsQuiet(), test: w.Name(),
 		ready: NewEvent(), promote: NewEvent(), promoted: NewEvent(),
 	}
 	var files *hooks.Image

@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,10 +10,10 @@ import (
 	"testing"
 )
 
-// TestShopWithSettings is what the next test runs. Its settings make no difference to a world without faults.
+// TestShopWithSettings is what the other tests run. Its settings make no difference to a world without faults.
 func TestShopWithSettings(t *testing.T) {
 	if os.Getenv("SETTINGS") == "" {
-		t.Skip("TestInterruptedUpdateContinues runs this one in processes of its own")
+		t.Skip("the other tests of this file run this one in processes of their own")
 	}
 	file, err := os.ReadFile("settings")
 	if err != nil {
@@ -22,7 +23,11 @@ func TestShopWithSettings(t *testing.T) {
 	if strings.Contains(string(file)+os.Getenv("SETTINGS"), "drop errors") {
 		onError = func(error) error { return nil }
 	}
-	inSteps(onError, audit).test(t, "")
+	prefix := "fixed"
+	if os.Getenv("SETTINGS") == "random key" {
+		prefix = rand.Text()
+	}
+	inSteps(onError, func(db *database, key string) error { return audit(db, prefix+" "+key) }).test(t, "")
 }
 
 // An update runs in a directory of its own.
@@ -81,7 +86,7 @@ func (u update) finish(variable string) (result, printed string) {
 }
 
 func hasContinued(printed string) bool {
-	return strings.Contains(printed, "the update continues after")
+	return strings.Contains(printed, "those runs were interrupted")
 }
 
 func TestInterruptedUpdateContinues(t *testing.T) {
@@ -108,6 +113,71 @@ func TestInterruptedUpdateContinues(t *testing.T) {
 		u.write(c.file)
 		if got, printed := u.finish(c.variable); hasContinued(printed) || !strings.Contains(got, "client accepted") {
 			t.Errorf("with the settings %q, the update has printed\n%s\nand has left\n%s", c, printed, got)
+		}
+	}
+}
+
+func TestLaterRunReusesWorlds(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	u := newUpdate(t)
+	check := func(variable string, wantsPass, wantsReuse bool, flags ...string) {
+		t.Helper()
+		out, passed := runIn(u.dir, "TestShopWithSettings", "SETTINGS="+variable, append(flags, "-test.v", "-sim.dir=none")...)
+		if passed != wantsPass || strings.Contains(out, "from earlier runs") != wantsReuse {
+			t.Fatalf("with %q, want a pass: %t, and reuse: %t, but it has printed\n%s", flags, wantsPass, wantsReuse, out)
+		}
+	}
+	check("none", true, false, "-sim.baseline=update")
+	check("none", true, true)
+	check("none", true, false, "-test.count=1")
+	check("none", false, true, "-sim.baseline=ignore") // the worlds with the known finding have to run again
+	u.write("drop errors")
+	check("none", false, false)
+
+	// No input shows this key. The references of the first run would make each world of the second look wrong.
+	u.write("keep errors")
+	check("random key", true, false)
+	check("random key", true, false)
+}
+
+func TestPartsOfAnUpdateAddUpToTheWhole(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	u := newUpdate(t)
+	file := filepath.Join(u.dir, "testdata/sim/TestShopWithSettings.baseline")
+	update := func(flags ...string) string {
+		flags = append(flags, "-sim.baseline=update", "-test.count=1")
+		out, passed := runIn(u.dir, "TestShopWithSettings", "SETTINGS=none", flags...)
+		text, err := os.ReadFile(file)
+		if !passed || err != nil {
+			t.Fatal(out, err)
+		}
+		return string(text)
+	}
+	whole := update()
+	if got := update("-sim.part=2/2"); got != whole { // that part has none of the worlds with the finding
+		t.Errorf("a part has left\n%s\nwant\n%s", got, whole)
+	}
+	u.must(os.Remove(file))
+	if second, both := update("-sim.part=2/2"), update("-sim.part=1/2"); second == whole || both != whole {
+		t.Errorf("the second part has left\n%s\nand both\n%s\nwant\n%s", second, both, whole)
+	}
+}
+
+func TestKilledUpdateLeavesItsOverview(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	u := newUpdate(t)
+	u.flags = append(u.flags, "-sim.overview=overview")
+	u.killAfter(30)
+	var page []byte
+	u.must(filepath.WalkDir(filepath.Join(u.dir, "overview"), func(name string, e os.DirEntry, err error) error {
+		if err == nil && e.Name() == "index.html" {
+			page, err = os.ReadFile(name)
+		}
+		return err
+	}))
+	for _, want := range []string{"has not come to its end", "partial effect"} {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("the overview lacks %q:\n%s", want, page)
 		}
 	}
 }

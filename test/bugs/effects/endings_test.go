@@ -1,0 +1,68 @@
+package effects
+
+import (
+	"fmt"
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+)
+
+// quote reads from an outside service, and stores nothing.
+func quote() error {
+	r, _ := http.NewRequest("GET", "http://pay.example/v1/rates", nil)
+	r.Close = true
+	response, err := (&http.Client{Timeout: 2 * time.Second}).Do(r)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
+}
+
+// quotingTwice returns a shop that reads two quotes before it places an order. If either fails, the client gets the same
+// error, and the data is the same. But onError is called only for one of them, so only the branches differ.
+func quotingTwice(careless int, onError func(db *database, key string)) shop {
+	return shop{storm: sim.Storm{Kinds: []string{"resets"}}, order: func(db *database, key string) error {
+		fail := func(number int, err error) error {
+			if number == careless {
+				onError(db, key)
+			}
+			return err
+		}
+		if err := quote(); err != nil {
+			return fail(1, err)
+		}
+		if err := quote(); err != nil {
+			return fail(2, err)
+		}
+		return db.do(func(d *data) { d.add(key) })
+	}}
+}
+
+// These bugs show only in the ending of a world, which an equal world may have passed before.
+func TestBugsThatOnlyTheEndingShows(t *testing.T) {
+	for careless := 1; careless <= 2; careless++ {
+		t.Run(fmt.Sprint("a lock that is left after quote ", careless), func(t *testing.T) {
+			sim.Config{Planted: true, Expect: "no recovery"}.Test(t, func(w *sim.World) {
+				var mu sync.Mutex
+				s := quotingTwice(careless, func(*database, string) { mu.Lock() })
+				order := s.order
+				s.requests, s.order = []string{"POST /orders/$value"}, func(db *database, key string) error {
+					if !mu.TryLock() {
+						return fmt.Errorf("the shop is busy")
+					}
+					mu.Unlock()
+					return order(db, key)
+				}
+				s.world(w)
+			})
+		})
+		t.Run(fmt.Sprint("a late retry after quote ", careless), func(t *testing.T) {
+			quotingTwice(careless, func(db *database, key string) {
+				time.AfterFunc(time.Hour, func() { db.retry(func(d *data) { d.Stock -= 2 }) })
+			}).test(t, "partial effect|no serial order")
+		})
+	}
+}
