@@ -45,6 +45,8 @@ func observations() []observation {
 		{"ListCallSites.Operations", worker.Options{ListCallSites: &worker.Survey{Operations: true}}},
 		{"Hits", worker.Options{Hits: faults.AllClasses}},
 		{"Cover", worker.Options{Cover: true}},
+		{"NotesBasis", worker.Options{NotesBasis: true}},
+		{"Endings of which none has passed", worker.Options{Endings: new(worker.Endings)}},
 		{"Steps", worker.Options{Steps: steps}},
 		{"Compare", worker.Options{Steps: &kernel.Record{Room: steps.Room}, Compare: steps}},
 		{"Stop that is never set", worker.Options{Stop: new(atomic.Bool)}},
@@ -66,6 +68,7 @@ var otherOptions = map[string]string{
 	"References":      "it only names the directory of a cache",
 	"Reference":       "it makes the world a reference; test/bugs/snapshots compares the hashes",
 	"SharesBeginning": "it says where the world may run; test/bugs/snapshots compares the hashes",
+	"QuietSweep":      "it turns the housekeeping of servers off",
 	"WarmUp":          "it may run another scenario",
 }
 

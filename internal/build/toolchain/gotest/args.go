@@ -112,7 +112,7 @@ func Parse(args []string) (*Args, error) {
 
 // booleanSimFlags are the flags of package sim that never take the next argument for their value.
 var booleanSimFlags = []string{
-	"sim.keepgoing", "sim.reach", "sim.snapshots", "sim.sweep", "sim.verify",
+	"sim.keepgoing", "sim.prune", "sim.reach", "sim.snapshots", "sim.sweep", "sim.verify",
 }
 
 // readSimFlag returns the flag of package sim at the beginning of args as one word, and how many arguments it takes up.
