@@ -159,7 +159,8 @@ func byMemory(table string) handler {
 }
 
 func init() {
-	routes["POST /a"], routes["POST /b"] = join("a", isZero("select count(*) from b")), join("b", isZero("select count(*) from a"))
+	routes["POST /a"] = join("a", isZero("select count(*) from b"))
+	routes["POST /b"] = join("b", isZero("select count(*) from a"))
 	routes["POST /c"] = join("c", isZero("select count(*) from seen_d"))
 	routes["POST /d"] = join("d", isZero("select count(*) from seen_c"))
 	routes["POST /e"], routes["POST /f"] = join("e", isZero("count_of($1)", "f")), join("f", isZero("count_e()"))

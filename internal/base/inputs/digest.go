@@ -11,8 +11,9 @@ import (
 )
 
 // Digest is like [Set.Fingerprint], but is the same for a new checkout in the same place, as another CI job has it. So
-// it goes by the contents of files, apart from the large ones outside of a root, whose size and modification time count.
-// It has the values of the variables and what the commands print now, but no trees, and no file that skips names.
+// it goes by the contents of files, apart from the large ones outside of a root, whose size and modification time
+// count. It has the values of the variables and what the commands print now, but no trees, and no file that skips
+// names.
 func (s *Set) Digest(root string, began time.Time, skips func(name string) bool) (string, error) {
 	isLeftOut := func(name string) bool {
 		name = filepath.Clean(name)

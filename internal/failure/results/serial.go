@@ -102,8 +102,8 @@ type Scenario struct {
 	// Code is the same for scenarios that differ only in the data of their requests, and share it in the same way.
 	Code    string  `json:"code"`
 	Overlap Overlap `json:"overlap,omitempty"`
-	// Sides is set for two writes that need not overlap unless they conflict. It has the openings that show what each of
-	// them touches, together with the requests that prepare its data and not the other's.
+	// Sides is set for two writes that need not overlap unless they conflict. It has the openings that show what each
+	// of them touches, together with the requests that prepare its data and not the other's.
 	Sides [][]string `json:"sides,omitempty"`
 	// Reverse is set for a race of two different requests. It is the opening in which the other one comes first.
 	Reverse string `json:"reverse,omitempty"`

@@ -49,5 +49,6 @@ func (s *testSearch) writeInterim() {
 }
 
 func (s *testSearch) howToContinueUpdate() string {
-	return "the baseline has the findings so far, and may lack others. To continue it:\n" + report.UpdateCommand(s.t.Name())
+	return "the baseline has the findings so far, and may lack others. To continue it:\n" +
+		report.UpdateCommand(s.t.Name())
 }

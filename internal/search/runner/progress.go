@@ -71,8 +71,8 @@ func (p *progress) tick() {
 	}
 }
 
-// pace returns how long a world takes, given how many had run at each tick. It goes by the second half of the time, since
-// the first worlds wait for their references, or come from the cache. It returns 0 if too few have run to tell.
+// pace returns how long a world takes, given how many had run at each tick. It goes by the second half of the time,
+// since the first worlds wait for their references, or come from the cache. It returns 0 if too few have run to tell.
 func pace(history []int64) time.Duration {
 	const fewest = 8
 	half := (len(history) - 1) / 2

@@ -23,10 +23,11 @@ import (
 	"github.com/terrella-go/terrella/internal/search/worker"
 )
 
-// The sweep of workload.Serial takes the outcomes of its worlds from earlier runs, as far as nothing has changed that they
-// depend on; see package reuse.
+// The sweep of workload.Serial takes the outcomes of its worlds from earlier runs, as far as nothing has changed that
+// they depend on; see package reuse.
 
-// OpenCache returns the cache of a search, or nil if it has none. The key has what only the program knows of its worlds.
+// OpenCache returns the cache of a search, or nil if it has none. The key has what only the program knows of its
+// worlds.
 func (r *Runner) OpenCache(key any) *reuse.Cache {
 	o := &r.options
 	needsEachWorld := o.Verify || o.Cover != "" && o.Cover != cover.Off || measured()
@@ -97,7 +98,8 @@ type keptWorld struct {
 	Transcript json.RawMessage
 }
 
-// keyOf leaves out the options that only say where and how often a world runs, and those that a kept one can answer for.
+// keyOf leaves out the options that only say where and how often a world runs, and those that a kept one can answer
+// for.
 func (p *testPool) keyOf(t pool.Task) string {
 	t.Verify, t.SharesBeginning, t.References, t.Cover = false, false, "", false
 	if t.Endings != nil {

@@ -265,7 +265,8 @@ func (s *testSearch) count(w search.World) {
 	}
 	s.sum.Add(w.Outcome)
 	s.escaped = s.escaped || w.Escaped
-	if w.Serial != nil && w.Serial.Scenarios != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
+	// With Config.Fresh no world has run before the seeds.
+	if w.Serial != nil && w.Serial.Scenarios != nil && s.scenarios != nil {
 		s.scenarios.List = w.Serial.Scenarios
 	}
 	if w.Source != search.Source(s.sweep) && w.Source != search.Source(s.scenarios) {

@@ -2,8 +2,8 @@ package sweep
 
 import "github.com/terrella-go/terrella/internal/failure/results"
 
-// A sweep learns of most of its worlds from its baselines. So it expects each baseline that is still waiting to lead to as
-// many worlds as the earlier ones did.
+// A sweep learns of most of its worlds from its baselines. So it expects each baseline that is still waiting to lead to
+// as many worlds as the earlier ones did.
 
 // yields has that count for the baselines of each purpose.
 type yields map[results.Purpose]*baselineYield

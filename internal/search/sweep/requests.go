@@ -121,7 +121,8 @@ func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) 
 		list = append(list, r.noteSurvey(in, o)...)
 		y := r.yields.of(in.scenario.Purpose)
 		y.ran++
-		y.worlds += len(slices.DeleteFunc(slices.Clone(list), func(next *injection) bool { return next.fault.Kind == "" }))
+		hasNoFault := func(next *injection) bool { return next.fault.Kind == "" }
+		y.worlds += len(slices.DeleteFunc(slices.Clone(list), hasNoFault))
 	}
 	return list
 }
@@ -164,7 +165,8 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 			o.Sites = append(o.Sites, f.Site)
 		}
 	}
-	getsAllFaults := (in.scenario.Purpose == results.Alone || in.scenario.Purpose == results.Job) && !r.foreign[in.scenario]
+	purpose := in.scenario.Purpose
+	getsAllFaults := (purpose == results.Alone || purpose == results.Job) && !r.foreign[in.scenario]
 	for _, w := range o.Sweep.Writes {
 		if !w.Routine && getsAllFaults {
 			r.awaitFault(w.Line, w.Name)

@@ -43,7 +43,8 @@ func (c *check) judge() {
 	}
 	time.Sleep(c.settle)
 	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
-		called := c.sitesCalled(func() { c.passAll(withRounds(fewSkips, c.period(), 2), brief) }) // a duplicate may follow
+		// A duplicate may follow.
+		called := c.sitesCalled(func() { c.passAll(withRounds(fewSkips, c.period(), 2), brief) })
 		if c.looksRight(serial.AfterHours) {
 			c.history.Readings = []serial.Reading{c.latest}
 			c.report(c.verdict())

@@ -231,6 +231,7 @@ func (s *stepper) connectBurst() {
 func (r *run) call(sc *serial.Scenario, client int, input serial.Input, step int) serial.Call {
 	response := r.send(client, input, sc)
 	interpreted := sc.Interpret(input.Action, response)
-	r.inside.NoteAnswer(serial.Question{Topic: serial.Interpretation, Index: input.Action, Response: response}, interpreted)
+	asked := serial.Question{Topic: serial.Interpretation, Index: input.Action, Response: response}
+	r.inside.NoteAnswer(asked, interpreted)
 	return serial.Call{Input: input, Step: step, Response: interpreted}
 }

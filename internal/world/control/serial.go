@@ -161,8 +161,8 @@ type Serial interface {
 	// Steps returns how many the world has taken.
 	Steps() uint64
 
-	// MayShareEnding reports whether the world may leave out all from its final requests on. It does if SharesEnding then
-	// says so, which is given the result of serial.Spec.Likeness.
+	// MayShareEnding reports whether the world may leave out all from its final requests on. It does if SharesEnding
+	// then says so, which is given the result of serial.Spec.Likeness.
 	MayShareEnding() bool
 	SharesEnding(likeness string) bool
 

@@ -16,8 +16,8 @@ import (
 	"github.com/terrella-go/terrella/internal/world/machine"
 )
 
-// This file notes what a world of workload.Serial has depended on, so that later runs of its test can reuse its outcome.
-// It also keeps the references; see package reuse.
+// This file notes what a world of workload.Serial has depended on, so that later runs of its test can reuse its
+// outcome. It also keeps the references; see package reuse.
 
 // memory is a program's part in that.
 type memory struct {
@@ -94,7 +94,8 @@ func (first *firstWorld) hasProgramsOf(w *World) bool {
 		return !f.Library && !slices.Contains(first.files, f) && cache.Holds(f.Path)
 	}
 	isNewImage := func(image *control.Image) bool {
-		return !slices.ContainsFunc(first.images, func(known *control.Image) bool { return known.Digest == image.Digest })
+		isSame := func(known *control.Image) bool { return known.Digest == image.Digest }
+		return !slices.ContainsFunc(first.images, isSame)
 	}
 	return !slices.ContainsFunc(w.real.files, isNewFile) && !slices.ContainsFunc(w.containers.Images(), isNewImage)
 }
@@ -138,8 +139,11 @@ func (s *serialWorld) course() string {
 // Confirms implements [runner.Program].
 func (p *program) Confirms(c plan.Case, encoded []byte) bool {
 	s := p.prepareSerial(c, how{})
+	if s.standsIn || s.misfit != nil || s.scenario == nil {
+		return false
+	}
 	var t transcript
-	if s.standsIn || s.misfit != nil || s.scenario == nil || json.Unmarshal(encoded, &t) != nil || t.Course != s.course() {
+	if json.Unmarshal(encoded, &t) != nil || t.Course != s.course() {
 		return false
 	}
 	for _, e := range t.Exchanges {

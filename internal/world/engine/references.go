@@ -86,7 +86,8 @@ func (p *program) selectReferences(c plan.Case) {
 		p.allReferences[own] = newReferences(own, last.branches, last.suite)
 	}
 	r := p.allReferences[own]
-	if r.spec == nil && last.spec != nil && r.start == last.start { // that saves the world which would list the requests
+	// This saves the world which would list the requests.
+	if r.spec == nil && last.spec != nil && r.start == last.start {
 		r.spec = serial.New(last.spec.Workload, r.start, r.lookUp)
 	}
 	r.dir = cmp.Or(r.dir, last.dir)

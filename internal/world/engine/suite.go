@@ -192,8 +192,8 @@ func (c suiteControl) Other() (other *serial.Request) {
 	return other
 }
 
-// otherRequest returns the second request of a pair, as its test sends it. It returns nil if there is none. The script is
-// nil unless a reference asks.
+// otherRequest returns the second request of a pair, as its test sends it. It returns nil if there is none. The script
+// is nil unless a reference asks.
 func (r *references) otherRequest(pair serial.Pair, script *serial.Script) *serial.Request {
 	if pair.Other == "" {
 		return nil

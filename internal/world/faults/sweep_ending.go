@@ -11,8 +11,8 @@ import (
 // Two worlds with the same data may still have different work ahead of them, such as a message that was sent twice, or
 // one that was never acknowledged. So worlds share their ending only if their programs have made the same writes.
 
-// steadyWriteDetector is like writeDetector, but goes by the statements where it can. Whether the server syncs while one
-// runs is a matter of timing.
+// steadyWriteDetector is like writeDetector, but goes by the statements where it can. Whether the server syncs while
+// one runs is a matter of timing.
 func (pl *Planner) steadyWriteDetector() func(*surveyedCall) bool {
 	writes := pl.writeDetector()
 	return func(c *surveyedCall) bool {
@@ -34,15 +34,15 @@ func (pl *Planner) routineLines() (lines []string) {
 	return slices.Compact(slices.Sorted(slices.Values(lines)))
 }
 
-// Likeness returns a text with the faults so far, and with how often each line has written, apart from the routine ones.
-// It is empty if two worlds with that text could still differ in what they have stored.
+// Likeness returns a text with the faults so far, and with how often each line has written, apart from the routine
+// ones. It is empty if two worlds with that text could still differ in what they have stored.
 func (pl *Planner) Likeness(routine []string) string {
 	var text []byte
 	for _, a := range pl.in.begun {
 		f := a.Fault
 		isAtMessage := f.When.Event == site.Request || f.When.Event == site.Answer
-		if !isAtMessage && f.Kind != Hold && f.Kind != stall || f.Kind == "crash" { // nothing shows what the disk has kept
-			return ""
+		if !isAtMessage && f.Kind != Hold && f.Kind != stall || f.Kind == "crash" {
+			return "" // nothing shows what the disk has kept
 		}
 		if text = fmt.Appendln(text, f.Kind, f.Params, f.For); f.Kind != Hold && f.Kind != stall {
 			text = fmt.Appendln(text, f.Groups)

@@ -158,11 +158,12 @@ func (a *accessFinder) memory() (all footprint.Set) {
 
 // telemetry has the libraries of logs, metrics and traces. No request reads what another has given to them.
 var telemetry = []string{
-	"github.com/prometheus/", "go.opentelemetry.io/", "go.uber.org/zap", "github.com/rs/zerolog", "github.com/sirupsen/logrus",
+	"github.com/prometheus/", "go.opentelemetry.io/", "go.uber.org/zap", "github.com/rs/zerolog",
+	"github.com/sirupsen/logrus",
 }
 
-// guardsData reports whether one request may pass something to another through a lock. That is not so for the locks of a
-// library that carries messages, since the calls show all that goes through it.
+// guardsData reports whether one request may pass something to another through a lock. That is not so for the locks of
+// a library that carries messages, since the calls show all that goes through it.
 func (pl *Planner) guardsData(l *site.Lock) bool {
 	switch {
 	case l.IsStandard:
@@ -223,9 +224,9 @@ func (a *accessFinder) ofPollers(request footprint.Set) (all footprint.Set) {
 	return all
 }
 
-// footprints returns that of the working calls. It also returns, for each of some chosen calls, what another request has
-// to touch for a stall there to matter: this call, one before the next chosen one, or an earlier write, after which the
-// other request may take a new course.
+// footprints returns that of the working calls. It also returns, for each of some chosen calls, what another request
+// has to touch for a stall there to matter: this call, one before the next chosen one, or an earlier write, after which
+// the other request may take a new course.
 func (pl *Planner) footprints(
 	working, chosen []*surveyedCall, writes func(*surveyedCall) bool,
 ) (whole footprint.Set, atStalls map[*surveyedCall]footprint.Set) {

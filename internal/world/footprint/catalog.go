@@ -56,9 +56,12 @@ var (
 	}
 	// writingWords also have those that lock rows, as in FOR UPDATE and FOR SHARE.
 	writingWords = []string{
-		"insert", "update", "delete", "merge", "copy", "truncate", "lock", "share", "refresh", "into", "nextval", "setval",
+		"insert", "update", "delete", "merge", "copy", "truncate", "lock", "share", "refresh", "into",
+		"nextval", "setval",
 	}
-	opaqueWords = []string{"execute", "create", "alter", "drop", "grant", "revoke", "notify", "set_config", "lowrite", "loread"}
+	opaqueWords = []string{
+		"execute", "create", "alter", "drop", "grant", "revoke", "notify", "set_config", "lowrite", "loread",
+	}
 )
 
 // isOpaque also has the server's own functions and tables, such as pg_advisory_lock, and those of large objects.
@@ -158,7 +161,8 @@ func keywords(sql string) string {
 
 // isOpaqueName reports whether a quoted name is one of the server's own, such as "pg_notify".
 func isOpaqueName(text string) bool {
-	return slices.ContainsFunc(words(text), func(word string) bool { return strings.Contains(word, "_") && isOpaque(word) })
+	isOpaqueFunction := func(word string) bool { return strings.Contains(word, "_") && isOpaque(word) }
+	return slices.ContainsFunc(words(text), isOpaqueFunction)
 }
 
 // statements returns the keywords of each statement that has any.

@@ -1,7 +1,7 @@
 // Package footprint tells what a request reads and writes, so that a sweep overlaps only requests that can conflict.
 //
-// Two requests whose footprints don't conflict can't affect each other, and every way to overlap them gives the data of a
-// serial order. So a footprint may be too large, but never too small. Whatever is not understood touches [Anything].
+// Two requests whose footprints don't conflict can't affect each other, and every way to overlap them gives the data of
+// a serial order. So a footprint may be too large, but never too small. Whatever is not understood touches [Anything].
 //
 // A [Session] finds the statements in what a client sends to PostgreSQL, and a [Catalog] says which tables those touch.
 package footprint

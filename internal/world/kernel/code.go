@@ -16,8 +16,8 @@ type (
 	}
 )
 
-// A Digest stands for a function of the program, with the constants, types and initial values that it uses. It stays the
-// same when other functions are edited.
+// A Digest stands for a function of the program, with the constants, types and initial values that it uses. It stays
+// the same when other functions are edited.
 type Digest = [16]byte
 
 // Code returns the digests of the program's functions, and one of all other code in this binary. A function that the

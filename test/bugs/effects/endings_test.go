@@ -21,8 +21,8 @@ func quote() error {
 	return response.Body.Close()
 }
 
-// quotingTwice returns a shop that reads two quotes before it places an order. If either fails, the client gets the same
-// error, and the data is the same. But onError is called only for one of them, so only the branches differ.
+// quotingTwice returns a shop that reads two quotes before it places an order. If either fails, the client gets the
+// same error, and the data is the same. But onError is called only for one of them, so only the branches differ.
 func quotingTwice(careless int, onError func(db *database, key string)) shop {
 	return shop{storm: sim.Storm{Kinds: []string{"resets"}}, order: func(db *database, key string) error {
 		fail := func(number int, err error) error {

@@ -1,10 +1,10 @@
-// Package reuse keeps the outcomes of worlds in the user's cache, so that a later run of their test runs only those that
-// a change can affect, and so that an interrupted sweep continues where it has stopped.
+// Package reuse keeps the outcomes of worlds in the user's cache, so that a later run of their test runs only those
+// that a change can affect, and so that an interrupted sweep continues where it has stopped.
 //
-// A sweep plans its worlds from the outcomes of earlier ones. So it simply begins again, and asks for the outcome of each
-// world. An outcome is kept with its basis: the functions that its world has entered, and the files and variables that
-// its process has read. It is found again as long as all of those are the same. The linker gives each function a digest
-// that covers its constants, its types and the initial values of its variables; see kernel.Code.
+// A sweep plans its worlds from the outcomes of earlier ones. So it simply begins again, and asks for the outcome of
+// each world. An outcome is kept with its basis: the functions that its world has entered, and the files and variables
+// that its process has read. It is found again as long as all of those are the same. The linker gives each function a
+// digest that covers its constants, its types and the initial values of its variables; see kernel.Code.
 //
 // Each run of a test has a directory (run.go). Whatever is damaged there is not found, and only costs time.
 package reuse

@@ -27,8 +27,8 @@ import (
 //	records   a line for each outcome, with its key; the copies of the process append to it too
 //	finished  is there once some run has completed its sweep
 //
-// A record has the data of a world, which may hold a secret of the test's settings, and CI jobs hand their caches on. So
-// it is encrypted by the digest of those settings, which is stored nowhere. That also shows any damage or change.
+// A record has the data of a world, which may hold a secret of the test's settings, and CI jobs hand their caches on.
+// So it is encrypted by the digest of those settings, which is stored nowhere. That also shows any damage or change.
 const headerFile, recordsFile, finishedFile = "header", "records", "finished"
 
 // code is that of this process.

@@ -76,7 +76,8 @@ func eachInput(s *inputs.Set, keep func(kind, name string) bool) {
 		return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !keep(kind, name) })
 	}
 	s.Opened, s.Seen, s.Variables = filter("opened", s.Opened), filter("seen", s.Seen), filter("variable", s.Variables)
-	s.Commands = slices.DeleteFunc(slices.Clone(s.Commands), func(c inputs.Command) bool { return !keep("command", Digest(c)) })
+	drops := func(c inputs.Command) bool { return !keep("command", Digest(c)) }
+	s.Commands = slices.DeleteFunc(slices.Clone(s.Commands), drops)
 }
 
 // beyondBeginning returns the inputs that matter, and that the beginning lacks. They are not known if they have a new

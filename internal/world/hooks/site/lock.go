@@ -7,8 +7,8 @@ import (
 
 // A Lock says who uses a lock, a channel or an atomic value at some scheduling point. Equal stacks have one pointer.
 type Lock struct {
-	// Libraries are the packages between that point and the user's code, the innermost first. They are nil if the user's
-	// code is the innermost.
+	// Libraries are the packages between that point and the user's code, the innermost first. They are nil if the
+	// user's code is the innermost.
 	Libraries []string
 	// IsStandard says that a package of the standard library uses it for its own ends, as database/sql does.
 	IsStandard bool
