@@ -12,27 +12,38 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// A desk is a copy of the service in testdata/desk.txtar.
+// A desk is a copy of a service with PostgreSQL, usually the one in testdata/desk.txtar.
 type desk struct {
 	testing.TB
 	dir, command string
 	env          []string
 }
 
-func newDesk(tb testing.TB) *desk {
+// A version is a checkout of Terrella, with its command and the variables that it needs.
+type version struct {
+	checkout, command string
+	env               []string
+}
+
+func ownVersion() version {
+	return version{checkout: host.checkout, command: filepath.Join(host.bin, "terrella")}
+}
+
+// copyOf returns the service in an archive.
+func (v version) copyOf(tb testing.TB, name string) *desk {
 	if _, err := os.Stat("/usr/lib/postgresql"); err != nil {
 		tb.Skip("it needs Debian's PostgreSQL")
 	}
-	return newDeskOf(tb, host.checkout, filepath.Join(host.bin, "terrella"))
-}
-
-// newDeskOf returns a service that uses some checkout of Terrella, with its command.
-func newDeskOf(tb testing.TB, checkout, command string, env ...string) *desk {
-	d := &desk{TB: tb, dir: tb.TempDir(), command: command, env: append(os.Environ(), env...)}
-	archive, err := txtar.ParseFile("testdata/desk.txtar")
+	d := &desk{TB: tb, dir: tb.TempDir(), command: v.command, env: append(os.Environ(), v.env...)}
+	archive, err := txtar.ParseFile(name)
 	d.must(err)
 	d.must(txtar.Write(archive, d.dir))
-	d.run("go", "mod", "edit", "-require="+packagePath+"@v0.0.0", "-replace="+packagePath+"="+checkout)
+	return d
+}
+
+func (v version) newDesk(tb testing.TB) *desk {
+	d := v.copyOf(tb, "testdata/desk.txtar")
+	d.run("go", "mod", "edit", "-require="+packagePath+"@v0.0.0", "-replace="+packagePath+"="+v.checkout)
 	d.run("go", "mod", "tidy")
 	return d
 }
@@ -78,15 +89,24 @@ func (d *desk) start(program string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// run returns what a command has printed, and its CPU time.
-func (d *desk) run(program string, args ...string) (string, time.Duration) {
-	d.Helper()
+// try returns what a command has printed, and its CPU time.
+func (d *desk) try(program string, args ...string) (string, time.Duration, error) {
 	cmd := d.start(program, args...)
 	out, err := cmd.CombinedOutput()
-	if err != nil {
-		d.Fatalf("%s %q: %v\n%s", program, args, err, out)
+	if cmd.ProcessState == nil {
+		return "", 0, err
 	}
-	return string(out), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return string(out), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), err
+}
+
+// run is like try for a command that has to succeed.
+func (d *desk) run(program string, args ...string) (string, time.Duration) {
+	d.Helper()
+	printed, cpu, err := d.try(program, args...)
+	if err != nil {
+		d.Fatalf("%s %q: %v\n%s", program, args, err, printed)
+	}
+	return printed, cpu
 }
 
 const baselineOfDesk = "e2e/testdata/sim/TestDesk.baseline"

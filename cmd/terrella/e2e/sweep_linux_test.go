@@ -45,7 +45,7 @@ func TestCacheGivesTheVerdictOfAFreshRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: sweeps a service with PostgreSQL twice for each edit")
 	}
-	d, random := newDesk(t), rand.New(rand.NewPCG(1, 2))
+	d, random := ownVersion().newDesk(t), rand.New(rand.NewPCG(1, 2))
 	d.sweep()
 	isMade := make(map[int]bool)
 	var order []int
@@ -79,7 +79,7 @@ func TestKilledUpdatesEndAsAWholeOne(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: sweeps a service with PostgreSQL")
 	}
-	d, random := newDesk(t), rand.New(rand.NewPCG(3, 4))
+	d, random := ownVersion().newDesk(t), rand.New(rand.NewPCG(3, 4))
 	d.replace("handlers.go", "ignoresErrors = false", "ignoresErrors = true")
 	d.replace("settings.env", "=for update", "=limit 1")
 	d.sweep("-count=1") // it builds the test
@@ -173,7 +173,7 @@ func TestRacesOfRequestsWithoutACommonWrite(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: sweeps a service with PostgreSQL")
 	}
-	d, tables := newDesk(t), strings.Fields("a b c d e f g h")
+	d, tables := ownVersion().newDesk(t), strings.Fields("a b c d e f g h")
 	schema := ""
 	for _, table := range tables {
 		schema += fmt.Sprintf("create table %s (value text);\n", table)
