@@ -69,3 +69,21 @@ func BenchmarkRaces(b *testing.B) {
 	b.ReportMetric(races.Seconds()/float64(b.N), "cpu-s")
 	b.ReportMetric(0, "ns/op")
 }
+
+func TestRacesReuseOnlyWhatAnEditLeavesAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: searches a service with PostgreSQL three times")
+	}
+	d := ownVersion().newOffice(t, "events offers")
+	first, _ := d.run(d.command, "races")
+	second, _ := d.run(d.command, "races")
+	if reusedWorlds.MatchString(first) || !reusedWorlds.MatchString(second) {
+		t.Errorf("only the second run is to reuse worlds:\n%s\n%s", first, second)
+	}
+	d.replace("api.go", `from offers where id = 1 for update", "delete`, `from offers where id = 1", "delete`)
+	third, _, err := d.try(d.command, "races")
+	if err == nil || !strings.Contains(third, "DELETE /offers") || !reusedWorlds.MatchString(third) {
+		t.Errorf("after the edit, want the race of DELETE and some reused worlds:\n%s", third)
+	}
+	t.Log(reusedWorlds.FindString(second), "and then", reusedWorlds.FindString(third))
+}
