@@ -3,11 +3,12 @@ package effects
 import (
 	"crypto/rand"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
+	"unsafe"
 )
 
 // TestShopWithSettings is what the other tests run. Its settings make no difference to a world without faults.
@@ -55,19 +56,33 @@ func (u update) write(settings string) {
 	u.must(os.WriteFile(filepath.Join(u.dir, "settings"), []byte(settings), 0o666))
 }
 
-// killAfter kills the update after some worlds. It can't get further, because it writes their hashes to a pipe.
+// killAfter kills the update after about so many worlds. It can't get further, because it writes their hashes to a
+// pipe that has no room for more.
 func (u update) killAfter(worlds int) {
+	const longestLine = 110
 	u.must(syscall.Mkfifo(u.hashes, 0o600))
 	defer os.Remove(u.hashes)
+	pipe, err := os.OpenFile(u.hashes, os.O_RDWR, 0)
+	u.must(err)
+	defer pipe.Close()
+	size, _, _ := syscall.Syscall(syscall.SYS_FCNTL, pipe.Fd(), syscall.F_SETPIPE_SZ, 1) // one page
+	_, err = pipe.Write(make([]byte, int(size)-worlds*longestLine))
+	u.must(err)
+
 	cmd := commandIn(u.dir, "TestShopWithSettings", "SETTINGS=none", u.flags...)
 	u.must(cmd.Start())
-	defer cmd.Wait()
-	defer cmd.Process.Kill()
-	for worlds > 0 {
-		lines, err := exec.CommandContext(u.Context(), "timeout", "300", "cat", u.hashes).Output()
-		u.must(err)
-		worlds -= strings.Count(string(lines), "\n")
+	ended := make(chan error)
+	go func() { ended <- cmd.Wait() }()
+	for filled := int32(0); int(filled) <= int(size)-longestLine; {
+		select {
+		case err := <-ended:
+			u.Fatalf("the update has ended before %d worlds, with the error %v", worlds, err)
+		case <-time.After(10 * time.Millisecond):
+			syscall.Syscall(syscall.SYS_IOCTL, pipe.Fd(), syscall.TIOCINQ, uintptr(unsafe.Pointer(&filled)))
+		}
 	}
+	u.must(cmd.Process.Kill())
+	<-ended
 }
 
 // finish returns the baseline and the hashes of all worlds, and what the update has printed.
