@@ -185,8 +185,7 @@ func (c *Cache) Close(isFinished bool) {
 			r.markFinished()
 		}
 	}
-	hasGrown := c.own.hasRecords() && !c.watch.seesEdit()
-	if !hasGrown {
+	if !c.own.hasRecords() || c.watch.seesEdit() {
 		_ = os.RemoveAll(c.own.dir)
 	}
 	all := runsIn(c.entry.Dir)
@@ -194,9 +193,6 @@ func (c *Cache) Close(isFinished bool) {
 		if !slices.ContainsFunc(c.earlier, func(r *run) bool { return r.dir == dir && r.isUsed }) {
 			_ = os.RemoveAll(dir) // otherwise it goes with the whole entry
 		}
-	}
-	if hasGrown {
-		cache.Trim()
 	}
 	c.own, c.earlier = nil, nil
 	c.entry.Release()
