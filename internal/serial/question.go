@@ -76,8 +76,8 @@ func (sc *Scenario) Course() Scenario {
 }
 
 // Likeness returns a text that is the same for histories in which the clients have seen the same, and whose data is
-// that of the same serial order. The reading is one from before the final requests. The text is empty unless that
-// reading would do for a verdict, and nothing else is left to judge.
+// that of the same serial order. The text is empty unless the reading would do for a verdict, and nothing else is left
+// to judge.
 func (s *Spec) Likeness(h History, r Reading) (string, []Script) {
 	return ask(s, func(*profile) string {
 		mayBeBlocked := slices.ContainsFunc(h.Calls, func(c Call) bool { return c.Outcome == Conflict })

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -38,6 +39,10 @@ func (s *Set) Digest(root string, began time.Time, skips func(name string) bool)
 	for _, name := range s.Variables {
 		value, isSet := os.LookupEnv(name)
 		fmt.Fprintf(v.sum, "%q %q %t\n", name, value, isSet)
+	}
+	if slices.Contains(s.Variables, AllVariables) {
+		isOwn := func(setting string) bool { return strings.HasPrefix(setting, "TERRELLA_") }
+		fmt.Fprintf(v.sum, "%q\n", slices.Sorted(slices.Values(slices.DeleteFunc(os.Environ(), isOwn))))
 	}
 	for _, c := range s.Commands {
 		output, err := c.run()

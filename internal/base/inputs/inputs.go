@@ -21,11 +21,14 @@ type Set struct {
 	Opened []string `json:"opened,omitempty"`
 	// Seen are files, and directories of which only the mode counts.
 	Seen []string `json:"seen,omitempty"`
-	// Variables are those of the environment.
+	// Variables are those of the environment, and may have [AllVariables].
 	Variables []string `json:"variables,omitempty"`
 	// Commands stand for the files that other programs have read.
 	Commands []Command `json:"commands,omitempty"`
 }
+
+// AllVariables stands for the whole environment. No variable has that name.
+const AllVariables = "="
 
 // Add adds the inputs of another set.
 func (s *Set) Add(other Set) {

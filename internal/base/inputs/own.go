@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/world/kernel/patched"
 )
@@ -46,6 +48,9 @@ func OwnExcept(skips func(name string) bool) (all Set, err error) {
 	}
 	dirs := append(byKind["chdir"], firstDir)
 	own := Set{Opened: inEach(dirs, byKind["open"]), Seen: inEach(dirs, byKind["stat"]), Variables: byKind["getenv"]}
+	if slices.ContainsFunc(byKind["environ"], isOfUser) {
+		own.Variables = append(own.Variables, AllVariables)
+	}
 	for _, text := range byKind["command"] {
 		var c Command
 		if err := json.Unmarshal([]byte(text), &c); err != nil {
@@ -55,6 +60,11 @@ func OwnExcept(skips func(name string) bool) (all Set, err error) {
 	}
 	all.Add(own)
 	return all, nil
+}
+
+// isOfUser reports whether a function is none of the simulator's, which hides the environment from its worlds.
+func isOfUser(function string) bool {
+	return !strings.HasPrefix(function, "github.com/terrella-go/terrella/internal/")
 }
 
 // inEach makes names absolute. A relative one counts in each directory that the process has been in.

@@ -28,6 +28,7 @@ func systemEdits() []edit {
 		{file: "syscall/syscall_linux_amd64.go", decl: "Gettimeofday", op: atEntry, text: "if runtime_simHosted() { return simGettimeofday(tv) }; runtime_simAsksOfProcess(); runtime_simAsks()"},
 		{file: "syscall/syscall_linux_amd64.go", decl: "Time", op: atEntry, text: "if runtime_simHosted() { return simTime(t) }; runtime_simAsksOfProcess(); runtime_simAsks()"},
 		{file: "internal/testlog/log.go", decl: "Logger", op: atEntry, text: "if runtime_simHosted() { return nil }; return simLogger{}"},
+		{file: "os/env.go", decl: "Environ", op: atEntry, text: "testlog.SimEnviron()"},
 
 		{file: "syscall/env_unix.go", decl: "Getenv", op: atEntry, text: "if runtime_simHosted() { return simGetenv(key) }"},
 		{file: "syscall/env_unix.go", decl: "Setenv", op: atEntry, text: "if runtime_simHosted() { return simSetenvOf(key, value) }"},

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/github"
-	"github.com/terrella-go/terrella/internal/base/inputs"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -42,12 +42,21 @@ func (r *Runner) OpenCache(key any) *reuse.Cache {
 	var err error
 	r.cache, err = reuse.Open(reuse.Options{
 		Key: []any{key, r.test.Name, r.test.Call, testing.Short(), o.Unaccept, usersArgs(), serversOfTests()},
-		Dir: options.Home, IsOutput: r.isOutput, OnlyUnfinished: isFresh,
+		Dir: options.Home, Outputs: r.outputs(), OnlyUnfinished: isFresh,
 	})
 	if err != nil {
 		r.console.verbosef("no outcome is kept for later runs, because %v", err)
 	}
 	return r.cache
+}
+
+func (r *Runner) outputs() reuse.Outputs {
+	o := reuse.Outputs{Summary: os.Getenv(github.SummaryVariable), AcceptsFiles: worker.OwnIntegration() == nil}
+	if r.options.Overview != "" {
+		o.Overview = options.FromHome(r.options.Overview)
+		o.Pages = filepath.Join(o.Overview, filepath.FromSlash(outside.TestFolder(source.TestPackage())))
+	}
+	return o
 }
 
 func isSet(name string) (yes bool) {
@@ -73,24 +82,6 @@ func serversOfTests() []any {
 	}
 	return nil
 }
-
-// isOutput reports whether a file lies where tests save their results. A failure file counts as an input if a test can
-// accept it, which an existing test can't.
-func (r *Runner) isOutput(name string) bool {
-	if r.options.Overview != "" && inputs.Within(name, options.FromHome(r.options.Overview)) {
-		return true
-	}
-	if name == stepSummary {
-		return true
-	}
-	const separator = string(filepath.Separator)
-	if strings.Contains(name+separator, separator+options.UsualFolder+separator) {
-		return filepath.Ext(name) != ".json" || worker.OwnIntegration() != nil
-	}
-	return filepath.Base(name) == filepath.Dir(options.UsualFolder) // the first output makes that directory
-}
-
-var stepSummary = os.Getenv(github.SummaryVariable)
 
 // A keptWorld is what the cache has of one.
 type keptWorld struct {

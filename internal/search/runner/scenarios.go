@@ -20,7 +20,7 @@ const scenarioBudget, shortPart = 150 * time.Second, 10
 // newScenarios returns a source that has no worlds until it gets its list.
 func (s *testSearch) newScenarios() *sweep.Scenarios {
 	source := &sweep.Scenarios{Seed: s.first.Seed, Faults: s.options.Sweep, OutOfTime: s.host.outOfTime}
-	source.Prunes = s.options.Prune
+	source.Prunes, source.Known = s.options.Prune, s.baseline.Findings()
 	source.Shard, source.Shards = s.options.Shard.Number, s.options.Shard.Count
 	if s.options.Seed == nil {
 		source.Seed++ // so that the seed in a report tells the sweep from the first storm

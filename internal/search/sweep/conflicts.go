@@ -3,6 +3,7 @@ package sweep
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/world/faults"
@@ -21,6 +22,8 @@ type conflicts struct {
 	awaitedAlone int
 	// races still lack a survey of one of their orders.
 	races []*results.Scenario
+	// findings are known to the test. Their races are evidence of a conflict, whatever the footprints say.
+	findings []plan.Anomaly
 	// apart counts the pairs of requests that don't overlap.
 	apart int
 }
@@ -51,7 +54,7 @@ func (r *requestPlan) noteSurvey(baseline *injection, o *pool.Outcome) (list []*
 // startConflictingPairs drops the other pairs from the plan.
 func (r *requestPlan) startConflictingPairs() (list []*injection) {
 	r.list = slices.DeleteFunc(r.list, func(s *results.Scenario) bool {
-		isApart := s.Sides != nil && !r.footprintOf(s.Sides[0]).Conflicts(r.footprintOf(s.Sides[1]))
+		isApart := s.Sides != nil && !r.mayConflict(s)
 		if isApart && s.Purpose == results.AtOnce {
 			r.apart++
 		}
@@ -63,6 +66,14 @@ func (r *requestPlan) startConflictingPairs() (list []*injection) {
 		}
 	}
 	return list
+}
+
+func (r *requestPlan) mayConflict(pair *results.Scenario) bool {
+	isOfPair := func(a plan.Anomaly) bool {
+		return a.Request != a.With && slices.Contains(pair.Subjects, a.Request) && slices.Contains(pair.Subjects, a.With)
+	}
+	first, second := r.footprintOf(pair.Sides[0]), r.footprintOf(pair.Sides[1])
+	return first.Conflicts(second) || slices.ContainsFunc(r.findings, isOfPair)
 }
 
 // footprintOf returns what the writes with some openings touch. One that seems to write nothing is not understood.

@@ -82,6 +82,13 @@ func TestRequestsOverlapOnlyWhereTheyConflict(t *testing.T) {
 	}
 }
 
+func TestPairWithAKnownRaceOverlaps(t *testing.T) {
+	got := fakeService{"A", "B", "C"}.races(Scenarios{Known: []plan.Anomaly{{Request: "A", With: "C"}}})
+	if want := []string{"A/C at a", "C/A at c"}; !slices.Equal(got, want) {
+		t.Errorf("the races are %q; want %q", got, want)
+	}
+}
+
 func TestShardsDivideTheRaces(t *testing.T) {
 	const shards = 3
 	service := fakeService{"AX", "BX", "Cx", "D", "Ed"}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
@@ -25,6 +26,8 @@ type Scenarios struct {
 	// Prunes leaves out the work that can't change a verdict: the housekeeping of servers, the races of requests that
 	// have no conflict, and the endings of worlds that are like an earlier one.
 	Prunes bool
+	// Known has the findings of the baseline. A pair with such a race is never left out.
+	Known []plan.Anomaly
 	// Shard, from 1, chooses one of some Shards. With at most one of those, the whole sweep runs.
 	Shard, Shards int
 	// Budget is counted as results.Outcome.CostInSweep does it. With 0 there is no limit, and even the worlds run
@@ -66,6 +69,7 @@ func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		requests := newRequestPlan(s.Seed, s.List)
 		requests.chooseFirst, requests.quiet = s.First, s.Prunes && !s.hasTests()
+		requests.findings = s.Known
 		requests.keepShard(s.Shard, s.Shards)
 		s.planner = planner{depth: max(s.Faults, 2), requests: requests}
 		s.planner.enqueue(requests.start())

@@ -38,11 +38,15 @@ func (c *check) judge() {
 	c.inside.NoteRecovery(time.Since(c.healed), false)
 	c.wasRight = true
 	c.inside.StopWatching()
-	if c.sharesEnding() || !c.sendFinals() {
+	before := c.likeness()
+	if !c.sendFinals() {
 		return
 	}
 	time.Sleep(c.settle)
 	if c.repeat(func() bool { return c.looksRight(serial.AfterFinal) }) {
+		if c.sharesEnding(before) {
+			return
+		}
 		// A duplicate may follow.
 		called := c.sitesCalled(func() { c.passAll(withRounds(fewSkips, c.period(), 2), brief) })
 		if c.looksRight(serial.AfterHours) {
@@ -58,15 +62,24 @@ func (c *check) judge() {
 	c.waitLonger(serial.Both, serial.AfterHours)
 }
 
-// sharesEnding reports whether an equal world has passed all that follows.
-func (c *check) sharesEnding() bool {
+// likeness describes the history and the latest reading. It is empty if the world can't share its ending.
+func (c *check) likeness() string {
 	if !c.inside.MayShareEnding() || c.detours != nil || c.history.LostLogin {
-		return false
+		return ""
 	}
 	q := serial.Question{Topic: serial.Likeness, History: c.history, Reading: c.latest}
 	q.History.Interruptions = c.inside.Interruptions()
-	likeness := ask[string](c.run, q)
-	return likeness != "" && c.inside.SharesEnding(likeness)
+	return ask[string](c.run, q)
+}
+
+// sharesEnding reports whether an equal world has passed the hours that follow. It is given the likeness from before
+// the final request. That request is always sent, since it shows what no reading does, such as a stale cache.
+func (c *check) sharesEnding(before string) bool {
+	if before == "" {
+		return false
+	}
+	after := c.likeness()
+	return after != "" && c.inside.SharesEnding(before+after)
 }
 
 // period returns the longest that the next round of the scenario's job may take to come.

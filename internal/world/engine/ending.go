@@ -10,10 +10,10 @@ import (
 	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
-// The final request and the hours after it take most of a world's time. So a world of a sweep leaves them out if an
-// equal world has passed them. Worlds are equal if they have the same responses and data (serial.Spec.Likeness), the
-// same faults and writes (faults.Planner.Likeness), the same restarts, and if the user's code has taken the same
-// branches. Only the last shows a mutex that is left locked, or a retry that waits in a timer.
+// The hours after the final request take most of a world's time. So a world of a sweep leaves them out if an equal
+// world has passed them. Worlds are equal if they have the same responses and data (serial.Spec.Likeness), the same
+// faults and calls (faults.Planner.Likeness), the same restarts, and if the user's code has taken the same branches.
+// Only the last shows a retry that waits in a timer.
 
 func (c serialControl) MayShareEnding() bool {
 	return c.w.serial.endings != nil && c.w.injector.Count() > 0

@@ -22,7 +22,7 @@ type Sweep struct {
 	Functions []string `json:",omitempty"`
 	// Footprint is what that work touches.
 	Footprint footprint.Set `json:",omitzero"`
-	// Routine has the lines that write even while the system is idle; see [Write].
+	// Routine has the lines that make calls even while the system is idle; see [Planner.Likeness].
 	Routine []string `json:",omitempty"`
 	// Struck is the last fault of the world's own plan, or nil if that has not begun.
 	Struck *Hit `json:",omitempty"`

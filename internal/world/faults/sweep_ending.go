@@ -2,14 +2,13 @@ package faults
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 )
 
 // Two worlds with the same data may still have different work ahead of them, such as a message that was sent twice, or
-// one that was never acknowledged. So worlds share their ending only if their programs have made the same writes.
+// a stale entry of a cache. So worlds share their ending only if their programs have made the same calls in one order.
 
 // steadyWriteDetector is like writeDetector, but goes by the statements where it can. Whether the server syncs while
 // one runs is a matter of timing.
@@ -23,18 +22,18 @@ func (pl *Planner) steadyWriteDetector() func(*surveyedCall) bool {
 	}
 }
 
-// routineLines returns the lines that write while the system is idle.
+// routineLines returns the lines that make calls while the system is idle.
 func (pl *Planner) routineLines() (lines []string) {
 	writes := pl.steadyWriteDetector()
 	for _, c := range pl.survey.calls {
-		if c.phase == Idling && pl.isSwept(c) && writes(c) {
-			lines = append(lines, hash(stepOf(c, true)))
+		if c.phase == Idling && pl.isSwept(c) {
+			lines = append(lines, hash(stepOf(c, writes(c))))
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(lines)))
 }
 
-// Likeness returns a text with the faults so far, and with how often each line has written, apart from the routine
+// Likeness returns a text with the faults so far, and with the lines that have made calls, apart from the routine
 // ones. It is empty if two worlds with that text could still differ in what they have stored.
 func (pl *Planner) Likeness(routine []string) string {
 	var text []byte
@@ -51,20 +50,22 @@ func (pl *Planner) Likeness(routine []string) string {
 	if text == nil || pl.survey.truncated {
 		return ""
 	}
-	writes, counts := pl.steadyWriteDetector(), make(map[string]int)
+	writes, previous := pl.steadyWriteDetector(), ""
 	for _, c := range pl.survey.calls {
-		switch {
-		case !pl.isSwept(c):
-		case c.stack.Funcs == nil: // nothing shows which branches a real program has taken
-			return ""
-		case c.Kind != site.Answer && writes(c):
-			if line := hash(stepOf(c, true)); !slices.Contains(routine, line) {
-				counts[fmt.Sprint(line, c.answer != nil)]++
-			}
+		if !pl.isSwept(c) {
+			continue
 		}
-	}
-	for _, write := range slices.Sorted(maps.Keys(counts)) {
-		text = fmt.Appendln(text, write, counts[write])
+		if c.stack.Funcs == nil { // nothing shows which branches a real program has taken
+			return ""
+		}
+		line, isWrite := hash(stepOf(c, writes(c))), c.Kind != site.Answer && writes(c)
+		switch {
+		case slices.Contains(routine, line):
+		case isWrite:
+			text, previous = fmt.Appendln(text, line, c.answer != nil), line
+		case c.path.Key != "" && line != previous: // a driver may log in and prepare before its query
+			text, previous = fmt.Appendln(text, line), line
+		}
 	}
 	return string(text)
 }

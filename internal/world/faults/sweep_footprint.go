@@ -144,16 +144,22 @@ func (a *accessFinder) memory() (all footprint.Set) {
 		return footprint.Anything()
 	}
 	for at, isRoutine := range a.requestLocks.taken {
-		if isRoutine || !a.guardsData(at.lock) {
-			continue
+		if !isRoutine {
+			all = footprint.Union(all, a.ofLock(at.lock))
 		}
-		place := "memory" // nodes may share what the test's function has captured
-		if at.lock.Libraries != nil {
-			place += " of " + moduleOf(at.lock.Libraries[0])
-		}
-		all = footprint.Union(all, footprint.Of(place, !at.lock.OnlyReads))
 	}
 	return all
+}
+
+func (a *accessFinder) ofLock(l *site.Lock) footprint.Set {
+	if !a.guardsData(l) {
+		return footprint.Set{}
+	}
+	place := "memory" // nodes may share what the test's function has captured
+	if l.Libraries != nil {
+		place += " of " + moduleOf(l.Libraries[0])
+	}
+	return footprint.Of(place, !l.OnlyReads)
 }
 
 // telemetry has the libraries of logs, metrics and traces. No request reads what another has given to them.
@@ -207,18 +213,36 @@ func moduleOf(pkg string) string {
 	return strings.Join(parts[:min(length, len(parts))], "/")
 }
 
-// ofPollers returns the footprint of the routine work that a request can affect. A poller may combine what it finds in
-// one table with another.
-func (a *accessFinder) ofPollers(request footprint.Set) (all footprint.Set) {
+// pollers returns the footprint of each task that works while the system is idle.
+func (a *accessFinder) pollers() map[string]footprint.Set {
 	tasks := make(map[string]footprint.Set)
 	for _, c := range a.survey.calls {
 		if c.phase == Idling && a.isSwept(c) && c.path.Task != "" {
 			tasks[c.path.Task] = footprint.Union(tasks[c.path.Task], a.ofCall(c))
 		}
 	}
-	for _, task := range tasks {
-		if task.Conflicts(request) {
-			all = footprint.Union(all, task)
+	if a.requestLocks == nil {
+		return tasks
+	}
+	for at, isRoutine := range a.requestLocks.taken {
+		if isRoutine && at.path.Task != "" {
+			tasks[at.path.Task] = footprint.Union(tasks[at.path.Task], a.ofLock(at.lock))
+		}
+	}
+	return tasks
+}
+
+// ofPollers returns the footprint of the routine work that has to do with a request. A poller may carry what it finds
+// in one table to another table or into memory, where the next poller finds it.
+func (a *accessFinder) ofPollers(request footprint.Set) (all footprint.Set) {
+	others := a.pollers()
+	for count := -1; count != len(others); {
+		count = len(others)
+		for name, task := range others {
+			if task.Conflicts(request) || task.Conflicts(all) {
+				all = footprint.Union(all, task)
+				delete(others, name)
+			}
 		}
 	}
 	return all

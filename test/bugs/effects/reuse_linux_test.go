@@ -2,6 +2,7 @@ package effects
 
 import (
 	"crypto/rand"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +20,9 @@ func TestShopWithSettings(t *testing.T) {
 	file, err := os.ReadFile("settings")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if os.Getenv("SETTINGS") == "all variables" { // as libraries of settings read them
+		file = fmt.Append(file, os.Environ())
 	}
 	onError := passOn
 	if strings.Contains(string(file)+os.Getenv("SETTINGS"), "drop errors") {
@@ -153,6 +157,11 @@ func TestLaterRunReusesWorlds(t *testing.T) {
 	u.write("keep errors")
 	check("random key", true, false)
 	check("random key", true, false)
+
+	check("all variables", true, false)
+	check("all variables", true, true)
+	t.Setenv("FURTHER", "drop errors")
+	check("all variables", false, false)
 }
 
 func TestPartsOfAnUpdateAddUpToTheWhole(t *testing.T) {

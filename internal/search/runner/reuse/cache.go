@@ -42,9 +42,8 @@ type Options struct {
 	// Key has all that decides the test's worlds, apart from its code, its files and its variables.
 	Key any
 	// Dir is the directory of the test's package.
-	Dir string
-	// IsOutput reports whether Terrella writes a file, and the worlds have no use for it.
-	IsOutput func(name string) bool
+	Dir     string
+	Outputs Outputs
 	// OnlyUnfinished leaves out all but the runs of the very same code that were interrupted.
 	OnlyUnfinished bool
 }

@@ -20,6 +20,8 @@ type test struct {
 	options Options
 	// entered are the indexes of the functions that run before the worlds.
 	entered kernel.Functions
+	// read has further inputs from before the worlds.
+	read inputs.Set
 }
 
 func newTest(t *testing.T) *test {
@@ -27,7 +29,7 @@ func newTest(t *testing.T) *test {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("LocalAppData", t.TempDir())
 	x := &test{T: t, dir: t.TempDir()}
-	x.options = Options{Dir: x.dir, IsOutput: func(string) bool { return false }}
+	x.options = Options{Dir: x.dir}
 	x.write("schema", "a")
 	return x
 }
@@ -40,7 +42,9 @@ func (x *test) must(err error) {
 }
 
 func (x *test) write(name, text string) {
-	x.must(os.WriteFile(filepath.Join(x.dir, name), []byte(text), 0o666))
+	name = filepath.Join(x.dir, name)
+	x.must(os.MkdirAll(filepath.Dir(name), 0o777))
+	x.must(os.WriteFile(name, []byte(text), 0o666))
 }
 
 // open begins a run, which has read the schema and a variable.
@@ -50,6 +54,7 @@ func (x *test) open(functions string) *Cache {
 		program.functions = append(program.functions, kernel.Digest{letter})
 	}
 	read := inputs.Set{Opened: []string{filepath.Join(x.dir, "schema")}, Variables: []string{"PASSWORD"}}
+	read.Add(x.read)
 	w, err := newWatch(x.options, read, inputs.Begin())
 	x.must(err)
 	c, err := open(x.options, program, kernel.Digest{}, w)
@@ -105,6 +110,32 @@ func TestOutcomeIsReusedUntilItsBasisChanges(t *testing.T) {
 			c.change(x)
 			if got := x.found(c.functions); got != c.want {
 				t.Errorf("it reuses %q; want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestFilesBesideOutputsAreInputs(t *testing.T) {
+	for name, isInput := range map[string]bool{
+		"testdata/sim/TestShop.baseline":       false,
+		"testdata/sim/TestShop/lost.html":      false,
+		"example.com/shop/TestShop/index.html": false,
+		"testdata/2.sql":                       true,
+		"testdata/sim/schema.sql":              true,
+		"testdata/sim/TestData.sql":            true,
+		"example.com/settings":                 true,
+		"schema":                               true,
+	} {
+		t.Run(name, func(t *testing.T) {
+			x := newTest(t)
+			x.options.Outputs = Outputs{Overview: x.dir, Pages: filepath.Join(x.dir, "example.com", "shop")}
+			for _, dir := range []string{".", "testdata", "testdata/sim"} {
+				x.read.Opened = append(x.read.Opened, filepath.Join(x.dir, dir))
+			}
+			x.fill(true)
+			x.write(name, "new")
+			if got := x.found("abc"); (got == "") != isInput {
+				t.Errorf("it reuses %q", got)
 			}
 		})
 	}

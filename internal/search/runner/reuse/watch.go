@@ -20,7 +20,7 @@ import (
 type watch struct {
 	root, cache, binary string // the repository, Terrella's cache and this program
 	temp                string // the temporary directory
-	isOutput            func(name string) bool
+	outputs             Outputs
 	started             time.Time
 
 	// beginning has the inputs from before the worlds, and known has them by their kinds and names.
@@ -43,7 +43,7 @@ type stamp struct {
 // newWatch is given what the process has read since it has started.
 func newWatch(o Options, read inputs.Set, started time.Time) (*watch, error) {
 	w := &watch{
-		isOutput: o.IsOutput, started: started, known: make(map[[2]string]bool),
+		outputs: o.Outputs, started: started, known: make(map[[2]string]bool),
 		digests: make(map[string]stamp), digested: make(map[string]bool), scratch: make(map[string]bool),
 	}
 	w.root = cmp.Or(project.RepositoryRoot(o.Dir), project.ModuleRoot(o.Dir), o.Dir)
@@ -116,7 +116,7 @@ func (w *watch) isScratch(name string) bool {
 
 // isOwn reports whether a file is Terrella's business, or the go command's.
 func (w *watch) isOwn(name string) bool {
-	if filepath.Ext(name) == ".go" || name == w.binary || inputs.Within(name, w.cache) || w.isOutput(name) {
+	if filepath.Ext(name) == ".go" || name == w.binary || inputs.Within(name, w.cache) || w.outputs.has(name) {
 		return true
 	}
 	inTemp := strings.TrimPrefix(name, w.temp+string(filepath.Separator))
@@ -151,7 +151,8 @@ func (w *watch) seesEdit() bool {
 func (w *watch) digest(s inputs.Set) (string, error) {
 	key := Digest(s)
 	if _, isKnown := w.digests[key]; !isKnown {
-		digest, err := s.Digest(w.root, w.started, w.skips)
+		isLeftOut := func(name string) bool { return w.skips(name) || w.outputs.fill(name) }
+		digest, err := s.Digest(w.root, w.started, isLeftOut)
 		w.digests[key] = stamp{digest, err}
 		for _, name := range slices.Concat(s.Opened, s.Seen) {
 			w.digested[name] = true

@@ -3,6 +3,7 @@
 package testlog
 
 import (
+	"runtime"
 	"sync/atomic"
 	_ "unsafe" // for linkname
 )
@@ -31,6 +32,15 @@ func simLog(kind, name string, pass func(Interface, string)) {
 	if log := SimLoggerOfGo(); log != nil {
 		pass(log, name)
 	}
+}
+
+// SimEnviron notes the function that has called os.Environ.
+func SimEnviron() {
+	if runtime_simHosted() {
+		return
+	}
+	pc, _, _, _ := runtime.Caller(2)
+	simNote("environ", runtime.FuncForPC(pc).Name())
 }
 
 // SimLoggerOfGo returns the go command's logger, or nil.
