@@ -199,3 +199,84 @@ func TestRacesOfRequestsWithoutACommonWrite(t *testing.T) {
 	worlds := regexp.MustCompile(`the sweep ran \d+ worlds`)
 	t.Logf("%s, and without pruning %s", worlds.FindString(printed), worlds.FindString(all))
 }
+
+// Both services copy a rate from its table into memory, where another request uses it.
+const (
+	ratesSchema = "create table rates as select 'none' as rate; create table bills (rate text); create table taxes (rate text);"
+	ratesSource = `package main
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+var cached atomic.Pointer[string]
+
+func refresh(ctx context.Context) error {
+	rate := new(string)
+	err := db.QueryRow(ctx, "select rate from rates").Scan(rate)
+	if err == nil {
+		cached.Store(rate)
+	}
+	return err
+}
+
+func setRate(ctx context.Context, value string) error {
+	_, err := db.Exec(ctx, "update rates set rate = $1", value)
+	return err
+}
+
+// The two rows of a bill may get different rates, since a poller refreshes the cache.
+func withPoller() {
+	cached.Store(new("none"))
+	go func() {
+		for range time.Tick(500 * time.Millisecond) {
+			refresh(context.Background())
+		}
+	}()
+	routes["POST /rates"] = setRate
+	routes["POST /bills"] = func(ctx context.Context, _ string) error {
+		db.Exec(ctx, "insert into bills values ($1)", *cached.Load())
+		_, err := db.Exec(ctx, "insert into taxes values ($1)", *cached.Load())
+		return err
+	}
+}
+
+// A slow refresh may store the old rate after the cache was emptied. Only the next bill shows that.
+func withCacheAside() {
+	routes["POST /rates"] = func(ctx context.Context, value string) error {
+		defer cached.Store(nil)
+		return setRate(ctx, value)
+	}
+	routes["POST /bills"] = func(ctx context.Context, _ string) error {
+		if cached.Load() == nil {
+			if err := refresh(ctx); err != nil {
+				return err
+			}
+		}
+		_, err := db.Exec(ctx, "insert into bills values (coalesce($1, (select rate from rates)))", cached.Load())
+		return err
+	}
+}
+`
+)
+
+func TestRacesThroughACacheInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sweeps a service with PostgreSQL")
+	}
+	for _, setUp := range []string{"withPoller", "withCacheAside"} {
+		t.Run(setUp, func(t *testing.T) {
+			d := ownVersion().newDesk(t)
+			d.write("migrations/2.sql", ratesSchema)
+			d.write("rates.go", ratesSource)
+			d.replace("main.go", "\tfor pattern", "\t"+setUp+"()\n\tfor pattern")
+			d.listOnly("rates", "bills")
+			race := regexp.MustCompile(`request POST /(rates.*\n\twith POST /bills|bills.*\n\twith POST /rates)`)
+			if got, printed := d.sweep("-count=1"); !race.MatchString(got) {
+				t.Errorf("the race is not among the findings:\n%s\n%s", got, printed)
+			}
+		})
+	}
+}

@@ -41,6 +41,30 @@ func quotingTwice(careless int, onError func(db *database, key string)) shop {
 	}}
 }
 
+// panicking is like quotingTwice, but its errors all take one branch. Only the lines of its calls differ.
+func panicking(careless int) shop {
+	must := func(err error) {
+		if err != nil {
+			panic(err)
+		}
+	}
+	return shop{storm: sim.Storm{Kinds: []string{"resets"}}, order: func(db *database, key string) (err error) {
+		missing := map[int]int{careless: 2}
+		number := 1
+		defer func() {
+			if recover() != nil {
+				time.AfterFunc(time.Hour, func() { db.retry(func(d *data) { d.Stock -= missing[number] }) })
+				err = fmt.Errorf("there is no quote")
+			}
+		}()
+		must(quote())
+		number++
+		must(quote())
+		number++
+		return db.do(func(d *data) { d.add(key) })
+	}}
+}
+
 // These bugs show only in the ending of a world, which an equal world may have passed before.
 func TestBugsThatOnlyTheEndingShows(t *testing.T) {
 	for careless := 1; careless <= 2; careless++ {
@@ -63,6 +87,9 @@ func TestBugsThatOnlyTheEndingShows(t *testing.T) {
 			quotingTwice(careless, func(db *database, key string) {
 				time.AfterFunc(time.Hour, func() { db.retry(func(d *data) { d.Stock -= 2 }) })
 			}).test(t, "partial effect|no serial order")
+		})
+		t.Run(fmt.Sprint("a late retry after a panic of quote ", careless), func(t *testing.T) {
+			panicking(careless).test(t, "partial effect|no serial order")
 		})
 	}
 }
