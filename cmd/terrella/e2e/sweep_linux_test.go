@@ -217,6 +217,7 @@ func refresh(ctx context.Context) error {
 	rate := new(string)
 	err := db.QueryRow(ctx, "select rate from rates").Scan(rate)
 	if err == nil {
+		db.Exec(ctx, "select 1") // a sweep stalls a request at its calls
 		cached.Store(rate)
 	}
 	return err

@@ -41,8 +41,8 @@ func quotingTwice(careless int, onError func(db *database, key string)) shop {
 	}}
 }
 
-// panicking is like quotingTwice, but its errors all take one branch. Only the lines of its calls differ.
-func panicking(careless int) shop {
+// quotingOrPanicking is like quotingTwice, but its errors all take one branch. Only the lines of its calls differ.
+func quotingOrPanicking(careless int) shop {
 	must := func(err error) {
 		if err != nil {
 			panic(err)
@@ -89,7 +89,7 @@ func TestBugsThatOnlyTheEndingShows(t *testing.T) {
 			}).test(t, "partial effect|no serial order")
 		})
 		t.Run(fmt.Sprint("a late retry after a panic of quote ", careless), func(t *testing.T) {
-			panicking(careless).test(t, "partial effect|no serial order")
+			quotingOrPanicking(careless).test(t, "partial effect|no serial order")
 		})
 	}
 }
