@@ -80,6 +80,9 @@ func TestRacesReuseOnlyWhatAnEditLeavesAlone(t *testing.T) {
 	if reusedWorlds.MatchString(first) || !reusedWorlds.MatchString(second) {
 		t.Errorf("only the second run is to reuse worlds:\n%s\n%s", first, second)
 	}
+	if strings.Contains(first, "runs from the start") {
+		t.Errorf("the worlds have not continued from snapshots:\n%s", first)
+	}
 	d.replace("api.go", `from offers where id = 1 for update", "delete`, `from offers where id = 1", "delete`)
 	third, _, err := d.try(d.command, "races")
 	if err == nil || !strings.Contains(third, "DELETE /offers") || !reusedWorlds.MatchString(third) {

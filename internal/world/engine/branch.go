@@ -81,8 +81,8 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 		h.script = scriptOf(b.Task)
 		o, reason := p.attempt(c, h)
 		if reason == noRetry {
-			if result := o.referenceWithBasis(); h.script != nil && result.Reference != nil {
-				b.Reference, _ = json.Marshal(result) // it is texts and numbers
+			if h.script != nil && o.reference() != nil {
+				b.Reference, _ = json.Marshal(o.referenceWithBasis()) // it is texts and numbers
 			}
 			h.Options = b.Task.Options
 			return p.followCutCircle(o, h).report()

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,6 +24,13 @@ func LeftOut(name string) bool {
 // marks are entries by which the data directory of a server is known. Such a directory is left over from a run
 // under Docker, and differs from machine to machine.
 var marks = []string{"PG_VERSION", "ibdata1", "aria_log_control", ".minio.sys", "WiredTiger", "appendonlydir"}
+
+// A world must not change when its test writes a baseline or a failure file. So a tree lacks those outputs, and the
+// directories that are there only for them.
+var (
+	outputs      = regexp.MustCompile(`/testdata/sim/Test[^/.]*(\.baseline)?$`)
+	aboveOutputs = regexp.MustCompile(`/testdata(/sim)?$`)
+)
 
 // Read returns a file or directory of the real machine, without what the patterns of a .dockerignore exclude.
 // The data directories of servers are empty in it, and so are directories that may not be read.
@@ -48,7 +56,10 @@ func read(name, rel string, info fs.FileInfo, matcher *patternmatcher.PatternMat
 		return nil, err
 	}
 	ignored = ignored && rel != "."
+	matches := func(pattern *regexp.Regexp) bool { return rel != "." && pattern.MatchString(filepath.ToSlash(name)) }
 	switch {
+	case matches(outputs):
+		return nil, nil
 	case ignored && !(info.IsDir() && matcher.Exclusions()):
 		return nil, nil
 	case info.Mode()&fs.ModeSymlink != 0:
@@ -84,7 +95,7 @@ func read(name, rel string, info fs.FileInfo, matcher *patternmatcher.PatternMat
 			dir.entries[e.Name()] = n
 		}
 	}
-	if ignored && len(dir.entries) == 0 {
+	if (ignored || matches(aboveOutputs)) && len(dir.entries) == 0 {
 		return nil, nil
 	}
 	return dir, nil
