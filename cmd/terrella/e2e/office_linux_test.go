@@ -83,10 +83,10 @@ func TestRacesReuseOnlyWhatAnEditLeavesAlone(t *testing.T) {
 	if strings.Contains(first, "runs from the start") {
 		t.Errorf("the worlds have not continued from snapshots:\n%s", first)
 	}
-	d.replace("api.go", `from offers where id = 1 for update", "delete`, `from offers where id = 1", "delete`)
+	d.replace("api.go", ` for update", "update offers set n = n`, `", "update offers set n = (select max(n) from offers)`)
 	third, _, err := d.try(d.command, "races")
-	if err == nil || !strings.Contains(third, "DELETE /offers") || !reusedWorlds.MatchString(third) {
-		t.Errorf("after the edit, want the race of DELETE and some reused worlds:\n%s", third)
+	if err == nil || !strings.Contains(third, "Two PUT /offers") || !reusedWorlds.MatchString(third) {
+		t.Errorf("after the edit, want the race of PUT and some reused worlds:\n%s", third)
 	}
 	t.Log(reusedWorlds.FindString(second), "and then", reusedWorlds.FindString(third))
 }

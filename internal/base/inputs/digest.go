@@ -41,7 +41,7 @@ func (s *Set) Digest(root string, began time.Time, skips func(name string) bool)
 		fmt.Fprintf(v.sum, "%q %q %t\n", name, value, isSet)
 	}
 	if slices.Contains(s.Variables, AllVariables) {
-		isOwn := func(setting string) bool { return strings.HasPrefix(setting, "TERRELLA_") }
+		isOwn := func(v string) bool { return strings.HasPrefix(v, "TERRELLA_") || strings.HasPrefix(v, "TMPDIR=") }
 		fmt.Fprintf(v.sum, "%q\n", slices.Sorted(slices.Values(slices.DeleteFunc(os.Environ(), isOwn))))
 	}
 	for _, c := range s.Commands {

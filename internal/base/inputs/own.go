@@ -64,6 +64,7 @@ func OwnExcept(skips func(name string) bool) (all Set, err error) {
 
 // isOfUser reports whether a function is none of the simulator's, which hides the environment from its worlds.
 func isOfUser(function string) bool {
+	function = strings.TrimPrefix(function, "vendor/") // existing tests get it with the standard library
 	return !strings.HasPrefix(function, "github.com/terrella-go/terrella/internal/")
 }
 

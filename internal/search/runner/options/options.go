@@ -262,14 +262,15 @@ func (o *Options) Note() {
 	}
 }
 
-// IsOwnVariable reports whether a variable only stands for flags, or says where a run is to leave its results.
+// IsOwnVariable reports whether a variable only stands for flags, or says where a run is to leave its files.
 func IsOwnVariable(name string) bool {
 	rest, isOwn := strings.CutPrefix(name, "TERRELLA_")
 	return isOwn && slices.Contains(flagNames, strings.ToLower(rest)) || slices.Contains(ownVariables, name)
 }
 
 var ownVariables = []string{
-	flagsVariable, shell.DirVariable, "TERRELLA_INTEGRATION", "GITHUB_RUN_ID", "GITHUB_STEP_SUMMARY",
+	flagsVariable, shell.DirVariable, "TERRELLA_INTEGRATION", "TERRELLA_JOB", "TERRELLA_NOTICES", "TERRELLA_TOLD",
+	"GITHUB_RUN_ID", "GITHUB_STEP_SUMMARY", "TMPDIR",
 }
 
 func variable(name string) string { return "TERRELLA_" + strings.ToUpper(name) }

@@ -21,7 +21,7 @@ type Outputs struct {
 
 var (
 	// ofTest matches the baseline of a test, and the directory of its failures with all that is in it.
-	ofTest = regexp.MustCompile(`/testdata/sim/Test[^/.]*(\.baseline$|$|/)`)
+	ofTest = regexp.MustCompile(`/testdata/sim/(Test[^/.]*|races)(\.baseline$|$|/)`)
 	// aboveTests matches the directories that the first of those makes.
 	aboveTests = regexp.MustCompile(`/testdata(/sim)?$`)
 )

@@ -28,7 +28,7 @@ var marks = []string{"PG_VERSION", "ibdata1", "aria_log_control", ".minio.sys", 
 // A world must not change when its test writes a baseline or a failure file. So a tree lacks those outputs, and the
 // directories that are there only for them.
 var (
-	outputs      = regexp.MustCompile(`/testdata/sim/Test[^/.]*(\.baseline)?$`)
+	outputs      = regexp.MustCompile(`/testdata/sim/(Test[^/.]*|races)(\.baseline)?$`)
 	aboveOutputs = regexp.MustCompile(`/testdata(/sim)?$`)
 )
 
