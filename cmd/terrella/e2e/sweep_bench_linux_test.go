@@ -36,7 +36,7 @@ var sweepCosts = []sweepCost{
 	{"30-tables", withTables(30), wholeDesk, warmDesk, "tables.go", "into t1 values", "into t1 (value) values"},
 	{
 		"races", func(v version, tb testing.TB) *desk { return v.newOffice(tb, tablesOfOffice) },
-		[]string{"races"}, []string{"races", "--", "-test.run=TestCreate_events"},
+		[]string{"races"}, []string{"races", "--run=TestCreate_events"},
 		"api.go", "update offers set n = n + 1", "update offers set n = n + 2",
 	},
 }

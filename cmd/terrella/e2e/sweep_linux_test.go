@@ -273,7 +273,7 @@ func TestRacesThroughACacheInMemory(t *testing.T) {
 			d.write("migrations/2.sql", ratesSchema)
 			d.write("rates.go", ratesSource)
 			d.replace("main.go", "\tfor pattern", "\t"+setUp+"()\n\tfor pattern")
-			d.listOnly("bills", "rates")
+			d.listOnly("bills", "rates") // the first one is the final request of a race
 			race := regexp.MustCompile(`request POST /(rates.*\n\twith POST /bills|bills.*\n\twith POST /rates)`)
 			if got, printed := d.sweep("-count=1"); !race.MatchString(got) {
 				t.Errorf("the race is not among the findings:\n%s\n%s", got, printed)
