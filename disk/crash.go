@@ -51,6 +51,16 @@ func (in diskInside) HasUnsynced() bool {
 	return d.st != nil && len(d.st.journal)+len(d.st.dirty) > 0
 }
 
+func (in diskInside) Changes() (ofNames uint64, hasUnsyncedData bool) {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.st == nil {
+		return 0, false
+	}
+	return d.st.seq, len(d.st.dirty) > 0
+}
+
 // dropChanges takes back the changes that are not kept and frees what no entry leads to any more.
 func (s *state) dropChanges(k *keep) []loss {
 	var lost []loss

@@ -118,6 +118,7 @@ create function count_of(name text) returns bigint language plpgsql as
 import (
 	"context"
 	"errors"
+	"os"
 	"sync"
 )
 
@@ -159,6 +160,7 @@ func byMemory(table string) handler {
 }
 
 func init() {
+	os.Mkdir("/tmp/scratch", 0o777) // as some libraries do
 	routes["POST /a"] = join("a", isZero("select count(*) from b"))
 	routes["POST /b"] = join("b", isZero("select count(*) from a"))
 	routes["POST /c"] = join("c", isZero("select count(*) from seen_d"))

@@ -225,13 +225,14 @@ func FuzzParseSize(f *testing.F) {
 	})
 }
 
-func TestAnswersGoLast(t *testing.T) {
-	root := emptyCache(t, "2KiB")
+func TestAnswersAndSweepsGoLast(t *testing.T) {
+	root := emptyCache(t, "3KiB")
+	put(t, root, "sweeps/older", 4*time.Hour)
 	put(t, root, "answers/oldest", 3*time.Hour)
 	put(t, root, "tests/old", 2*time.Hour)
 	put(t, root, "tests/young", time.Hour)
 	Trim()
-	wantEntries(t, root, "answers/oldest", "tests/young")
+	wantEntries(t, root, "answers/oldest", "sweeps/older", "tests/young")
 }
 
 func TestAKindHasALimitOfItsOwn(t *testing.T) {

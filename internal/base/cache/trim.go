@@ -100,12 +100,17 @@ func sweep(root string, counts func(kind string) bool, limit int64) (s Swept, er
 	return s, err
 }
 
-// Answers is the kind of the entries with what a user has told terrella init.
-const Answers = "answers"
+// Answers is the kind of the entries with what a user has told terrella init, and Sweeps of those with the outcomes of
+// worlds.
+const Answers, Sweeps = "answers", "sweeps"
 
-// worth is higher for an entry that goes only after all others. Answers are small, and no build makes them again.
+// worth is higher for an entry that goes only after others. No build makes answers again, and outcomes may have taken
+// hours. Both are small.
 func (e *listed) worth() int {
-	if filepath.Base(filepath.Dir(e.Dir)) == Answers {
+	switch filepath.Base(filepath.Dir(e.Dir)) {
+	case Answers:
+		return 2
+	case Sweeps:
 		return 1
 	}
 	return 0

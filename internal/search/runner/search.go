@@ -205,6 +205,8 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	if s.UpdatesBaseline() {
 		p.print = s.console.print
 		p.afterwards.Store(s.howToContinueUpdate())
+	} else if s.pool.comparison != nil {
+		p.afterwards.Store("the same command continues where this one has stopped")
 	}
 	p.planned.Store(int64(s.own.Planned()))
 	p.start()

@@ -89,6 +89,13 @@ func (c cluster) HasUnsynced(machine string) bool {
 	return d != nil && hooks.OfDisk(d).HasUnsynced()
 }
 
+func (c cluster) DiskChanges(machine string) (ofNames uint64, hasUnsyncedData bool) {
+	if d := c.nodes.Named(machine).UsedDisk(); d != nil {
+		return hooks.OfDisk(d).Changes()
+	}
+	return 0, false
+}
+
 func (c cluster) Freeze(machine string) (thaw func()) { return c.nodes.Named(machine).Freeze() }
 
 func (c cluster) Sleep(machine string) (wake func()) { return c.nodes.Named(machine).Sleep() }

@@ -32,6 +32,8 @@ type Cluster interface {
 	SwapDisk(machine string, d *disk.Disk) *disk.Disk
 	// HasUnsynced reports whether a power failure could take anything from a machine's disk.
 	HasUnsynced(machine string) bool
+	// DiskChanges is hooks.Disk.Changes for a machine's disk.
+	DiskChanges(machine string) (ofNames uint64, hasUnsyncedData bool)
 	// FailDisk begins a fault on a machine's disk. It lasts until end is called.
 	FailDisk(machine string, f disk.Fault) (end func(), err error)
 	// CanErr reports whether a machine runs a service that carries out a kind of fault.

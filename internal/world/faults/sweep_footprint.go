@@ -20,6 +20,10 @@ type traffic struct {
 	dialling, firstPeers map[string]bool
 	// senders has the stacks of requests and responses. It is true for those of requests.
 	senders map[*site.Stack]bool
+	// storers has the nodes that keep data in files. To have made a directory at the start is not enough.
+	storers map[string]bool
+	// firstNames has the changes of names on each disk by its node's first call.
+	firstNames map[string]uint64
 }
 
 type sessionID struct {
@@ -39,13 +43,18 @@ func (sv *Surveyor) LearnFootprints() {
 	sv.traffic = &traffic{
 		sessions: make(map[sessionID]*footprint.Session), senders: make(map[*site.Stack]bool),
 		dialling: make(map[string]bool), firstPeers: make(map[string]bool),
+		storers: make(map[string]bool), firstNames: make(map[string]uint64),
 	}
 }
 
 // noteTraffic is given each call, with the bytes that it sends.
 func (sv *Surveyor) noteTraffic(c *reached, data []byte) (m message) {
 	t := sv.traffic
-	if t == nil || c.Conn == nil || c.Kind == site.Receive {
+	if t == nil {
+		return m
+	}
+	t.noteFiles(c, sv.in.cluster)
+	if c.Conn == nil || c.Kind == site.Receive {
 		return m
 	}
 	t.senders[c.stack] = t.senders[c.stack] || c.Kind == site.Request
@@ -63,6 +72,21 @@ func (sv *Surveyor) noteTraffic(c *reached, data []byte) (m message) {
 		t.sessions[id] = new(footprint.Session)
 	}
 	return message{t.sessions[id].Send(data), bytes.Contains(data, []byte("\r\n*"))}
+}
+
+// noteFiles also sees the changes that no call shows, such as those of a mapped file.
+func (t *traffic) noteFiles(c *reached, cluster Cluster) {
+	if c.Kind == site.Write || c.Creates {
+		t.storers[c.Node] = true
+	}
+	if t.storers[c.Node] || !slices.Contains(messageCalls, c.Kind) {
+		return
+	}
+	names, hasData := cluster.DiskChanges(c.Node)
+	if _, isKnown := t.firstNames[c.Node]; !isKnown {
+		t.firstNames[c.Node] = names
+	}
+	t.storers[c.Node] = hasData || names != t.firstNames[c.Node]
 }
 
 // onlyQueries reports whether the statements of a call show that it changes nothing, as those of a login do.
@@ -132,7 +156,7 @@ func (a *accessFinder) throughout(working []*surveyedCall) footprint.Set {
 		}
 	}
 	all := a.memory()
-	if slices.ContainsFunc(working, func(c *surveyedCall) bool { return a.survey.writers[c.Node] }) {
+	if slices.ContainsFunc(working, func(c *surveyedCall) bool { return a.traffic.storers[c.Node] }) {
 		all = footprint.Union(all, footprint.Of(filesPlace, true)) // a store in the process needs no call to read them
 	}
 	return all

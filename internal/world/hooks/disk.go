@@ -44,6 +44,8 @@ type Disk interface {
 	SyncAll() error
 	// HasUnsynced reports whether a power failure could take anything from the disk.
 	HasUnsynced() bool
+	// Changes returns a number that grows with each change of a name or a mode, and whether a file has unsynced data.
+	Changes() (ofNames uint64, hasUnsyncedData bool)
 	// CrashLosingAll is Crash of package disk for the worst case, in which nothing survives that was not synced.
 	// A new file that was synced keeps its name, even on a strict disk.
 	CrashLosingAll() any

@@ -70,7 +70,7 @@ var started = time.Now()
 
 func open(o Options, program code, rest kernel.Digest, w *watch) (c *Cache, err error) {
 	c = &Cache{watch: w}
-	if c.entry, err = cache.Use("sweeps", Digest(o.Dir, o.Key, rest, c.watch.temporary)); err != nil {
+	if c.entry, err = cache.Use(cache.Sweeps, Digest(o.Dir, o.Key, rest, c.watch.temporary)); err != nil {
 		return nil, err
 	}
 	for _, dir := range runsIn(c.entry.Dir) {
