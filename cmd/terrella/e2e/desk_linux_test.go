@@ -19,11 +19,8 @@ type desk struct {
 	env          []string
 }
 
-// A version is a checkout of Terrella, with its command and the variables that it needs.
-type version struct {
-	checkout, command string
-	env               []string
-}
+// A version is a checkout of Terrella, with its command.
+type version struct{ checkout, command string }
 
 func ownVersion() version {
 	return version{checkout: host.checkout, command: filepath.Join(host.bin, "terrella")}
@@ -34,7 +31,7 @@ func (v version) copyOf(tb testing.TB, name string) *desk {
 	if _, err := os.Stat("/usr/lib/postgresql"); err != nil {
 		tb.Skip("it needs Debian's PostgreSQL")
 	}
-	d := &desk{TB: tb, dir: tb.TempDir(), command: v.command, env: append(os.Environ(), v.env...)}
+	d := &desk{TB: tb, dir: tb.TempDir(), command: v.command, env: os.Environ()}
 	archive, err := txtar.ParseFile(name)
 	d.must(err)
 	d.must(txtar.Write(archive, d.dir))

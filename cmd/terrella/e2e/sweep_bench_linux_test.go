@@ -10,10 +10,7 @@ import (
 	"time"
 )
 
-var (
-	otherCheckout = flag.String("against", "", "the `directory` of an earlier checkout for BenchmarkSweeps")
-	otherGo       = flag.String("against.go", "local", "the `release` of Go for that checkout, such as go1.25.3")
-)
+var otherCheckout = flag.String("against", "", "the `directory` of an earlier checkout for BenchmarkSweeps")
 
 // A sweepCost is what BenchmarkSweeps measures on one service.
 type sweepCost struct {
@@ -110,7 +107,7 @@ func (c sweepCost) sweep(d *desk) time.Duration {
 }
 
 func otherVersion(b *testing.B) version {
-	v := version{*otherCheckout, filepath.Join(b.TempDir(), "terrella"), []string{"GOTOOLCHAIN=" + *otherGo}}
+	v := version{*otherCheckout, filepath.Join(b.TempDir(), "terrella")}
 	v.copyOf(b, "testdata/office.txtar").run("go", "build", "-C", v.checkout, "-o", v.command, "./cmd/terrella")
 	return v
 }
