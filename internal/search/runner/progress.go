@@ -16,6 +16,8 @@ import (
 type progress struct {
 	t            *testing.T
 	ran, planned atomic.Int64
+	// beginsSlowly says that the first fifth of the worlds tells little about the others.
+	beginsSlowly bool
 	// history has how many had run at each tick so far. Only watch uses it.
 	history    []int64
 	stop       func()
@@ -64,10 +66,14 @@ func (p *progress) tick() {
 	if time.Duration(len(p.history))*progressTick%signOfLife != signOfLife/3 { // the first line comes early
 		return
 	}
+	each := pace(p.history)
+	if p.beginsSlowly && p.ran.Load() < p.planned.Load()/5 {
+		each = 0
+	}
 	if testing.Verbose() {
-		fmt.Fprintln(p.t.Output(), p.text(pace(p.history)))
+		fmt.Fprintln(p.t.Output(), p.text(each))
 	} else if p.print != nil {
-		p.print(p.text(pace(p.history)) + "\n")
+		p.print(p.text(each) + "\n")
 	}
 }
 

@@ -200,7 +200,7 @@ func (s *testSearch) warmUp() *pool.Outcome {
 func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	s.t.Helper()
 	p := &s.progress
-	p.t = s.t
+	p.t, p.beginsSlowly = s.t, s.scenarioSeed != nil && !s.isOfSuite() // its first worlds wait for most references
 	p.afterwards.Store("to go on with other worlds:\n" + report.FuzzCommand(s.t.Name()))
 	if s.UpdatesBaseline() {
 		p.print = s.console.print
