@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/build/toolchain/gotest"
@@ -19,6 +20,7 @@ import (
 // Command returns the command that runs a world of a test again: that of a failure file, or of a seed if
 // there is none.
 func Command(test string, o *options.Options, seed uint64, file string) string {
+	file = withinCheckout(options.Home, file)
 	if source.Library() { // go test would run the test without worlds
 		if file != "" {
 			return ReplayCommand(file)
@@ -118,7 +120,7 @@ func UsersPath(file string) string {
 var packageDir = seenFrom(os.Getenv(shell.DirVariable), options.Home)
 
 // seenFrom returns dir as a package argument of a command that runs in userDir, or "" if userDir is empty. A directory
-// that is not below userDir stays absolute, because ".." leads elsewhere after a symbolic link.
+// of another repository stays absolute.
 func seenFrom(userDir, dir string) string {
 	if userDir == "" || userDir == dir {
 		return ""
@@ -126,5 +128,24 @@ func seenFrom(userDir, dir string) string {
 	if rel, err := filepath.Rel(userDir, dir); err == nil && filepath.IsLocal(rel) {
 		return "./" + filepath.ToSlash(rel)
 	}
-	return dir
+	return withinCheckout(userDir, dir)
+}
+
+// withinCheckout returns an absolute path as seen from dir, if both are in one repository or module. A command with
+// that path also works in another checkout. Any other path is returned as it is.
+func withinCheckout(dir, path string) string {
+	from, dirErr := filepath.EvalSymlinks(dir) // after a symbolic link, ".." leads elsewhere
+	to, pathErr := filepath.EvalSymlinks(path)
+	if !filepath.IsAbs(path) || dirErr != nil || pathErr != nil {
+		return path
+	}
+	root := cmp.Or(project.RepositoryRoot(from), project.ModuleRoot(from), from)
+	if inRoot, err := filepath.Rel(root, to); err != nil || !filepath.IsLocal(inRoot) {
+		return path
+	}
+	rel, err := filepath.Rel(from, to)
+	if err != nil {
+		return path
+	}
+	return filepath.ToSlash(rel)
 }

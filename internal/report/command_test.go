@@ -2,7 +2,11 @@
 
 package report
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
 
 func TestPackageIsNamedFromTheUsersDirectory(t *testing.T) {
 	for _, c := range []struct{ userDir, want string }{
@@ -27,6 +31,31 @@ func TestCommandsOfAnotherModule(t *testing.T) {
 	} {
 		if got != want {
 			t.Errorf("the command is %q; want %q", got, want)
+		}
+	}
+}
+
+func TestPathsOfOneCheckoutAreRelative(t *testing.T) {
+	top := t.TempDir()
+	at := func(name string) string { return filepath.Join(top, name) }
+	for _, dir := range []string{"shop/.git", "shop/e2e/testdata", "shop/cmd", "downloads"} {
+		if err := os.MkdirAll(at(dir), 0o777); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink(at("shop/cmd"), at("link")); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ from, path, want string }{
+		{"shop/e2e", at("shop/e2e/testdata"), "testdata"},
+		{"shop/cmd", at("shop/e2e"), "../e2e"},
+		{"link", at("shop/e2e"), "../e2e"},
+		{"shop/e2e", at("downloads"), at("downloads")},
+		{"shop/e2e", "testdata", "testdata"},
+		{"shop/e2e", "", ""},
+	} {
+		if got := withinCheckout(at(c.from), c.path); got != c.want {
+			t.Errorf("from %s, %q is %q; want %q", c.from, c.path, got, c.want)
 		}
 	}
 }

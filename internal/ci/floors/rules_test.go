@@ -182,7 +182,7 @@ var rules = []rule{
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/search/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
 	{"internal/report", "base/outside base/prng base/shell base/source base/wholefile cover faults kernel plan " +
-		"toolchain/gotest " +
+		"base/project toolchain/gotest " +
 		"runner/catalogue runner/options search/pool trace explain/story viewer results worker",
 		"it is given values, and runs no world"},
 	{"internal/search/runner/cause", "base/prng base/source faults plan search/pool runner/variations samebug trace results worker",
