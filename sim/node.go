@@ -78,9 +78,9 @@ func (n *Node) Clock() *clock.Skewed { return n.engine.Clock() }
 // Disk returns the node's disk. It outlives crashes; open files do not.
 func (n *Node) Disk() disk.FS { return n.engine.Disk() }
 
-// Expose shows the value of state beside the node's events in recorded runs, and lets [Watch] check it. All
-// goroutines of the world wait while it runs, so it may read without locks. It must not block. A restart ends the
-// registration.
+// Expose shows the value of state beside the node's events in recorded runs, and lets [Watch] check it. The HTML
+// report draws up to three of its fields, such as a role and a term, as bands along the node's lane. All goroutines of
+// the world wait while it runs, so it may read without locks. It must not block. A restart ends the registration.
 func (n *Node) Expose(state func() any) { n.engine.Expose(state) }
 
 // MarkExternal says that the node stands for an outside service, such as a payment provider, which

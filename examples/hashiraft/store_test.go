@@ -10,6 +10,12 @@ import (
 	"github.com/terrella-go/terrella/sim/workload"
 )
 
+// A status is what a server exposes. The HTML report shows each field as a band along the server's lane.
+type status struct {
+	Role raft.RaftState
+	Term uint64
+}
+
 // TestStore checks that the store is linearizable, and that its replicas agree on leaders and on commands.
 func TestStore(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
@@ -18,13 +24,15 @@ func TestStore(t *testing.T) {
 			w.Node(name, func(ctx context.Context, n *sim.Node) error {
 				c := Config{Host: name, Servers: servers, Net: n.Net(), Disk: n.Disk()}
 				c.TrailingLogs, c.ForgetVotes = allLogs, forgetVotes
-				return ServeStore(ctx, c, func(r *raft.Raft) { n.Expose(func() any { return r }) })
+				return ServeStore(ctx, c, func(r *raft.Raft) {
+					n.Expose(func() any { return status{r.State(), r.CurrentTerm()} })
+				})
 			})
 		}
-		sim.Watch(w, func(n *sim.Node, r *raft.Raft) {
-			prop.Monotonic("the term never goes back", "term", r.CurrentTerm())
-			if r.State() == raft.Leader {
-				prop.Agree("one leader in each term", r.CurrentTerm(), n.Name())
+		sim.Watch(w, func(n *sim.Node, s status) {
+			prop.Monotonic("the term never goes back", "term", s.Term)
+			if s.Role == raft.Leader {
+				prop.Agree("one leader in each term", s.Term, n.Name())
 			}
 		})
 		w.Inject(sim.Storm{Without: []string{"io-error", "disk-full"}}) // raft panics if it can't store its term

@@ -68,8 +68,8 @@ func (watch *idle) watchIdle() {
 			invariants, questions, ending := watch.invariants, watch.questions, watch.ending
 			watch.questions = nil
 			w.mu.Unlock()
+			w.recorder.NoteStates() // first, because a broken invariant ends the world
 			watch.checkInvariants(invariants)
-			w.recorder.NoteStates()
 			watch.answer(questions)
 			if ending {
 				close(watch.lastCheck)

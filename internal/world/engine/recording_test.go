@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -183,5 +184,38 @@ func TestRecordsPayloadsAndStates(t *testing.T) {
 		if a.Key == trace.AttachedState && r.At(a.Event).Node != "b" {
 			t.Errorf("a state is attached to %v", r.At(a.Event))
 		}
+	}
+}
+
+type role int
+
+func (r role) String() string { return [...]string{"follower", "leader"}[r] }
+
+// The last state is the one that breaks the invariant, and its constant has its name.
+func TestRecordsTheStateThatBreaksAnInvariant(t *testing.T) {
+	r := recorded(t, true, func(w *World) {
+		var state struct {
+			Role role
+			Term int
+		}
+		w.Node("a", func(ctx context.Context, n api.Node) error {
+			n.Expose(func() any { return state })
+			time.Sleep(time.Second)
+			state.Role, state.Term = 1, 2
+			w.Log("elected")
+			<-ctx.Done()
+			return nil
+		})
+		w.Invariant("nobody leads", func() error {
+			if state.Role == 1 {
+				return errors.New("a leads")
+			}
+			return nil
+		})
+		w.Run(time.Minute)
+	})
+	const want = `{"Role":"follower","Term":0}|{"Role":"leader","Term":2}`
+	if got := strings.Join(attached(r, trace.AttachedState), "|"); got != want || r.Failed() == nil {
+		t.Errorf("the states are %s, and the failure is %v; want %s and a failure", got, r.Failed(), want)
 	}
 }

@@ -1,8 +1,11 @@
 package record
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/node"
@@ -42,12 +45,38 @@ func (r *Recorder) noteStates() {
 		if e == nil || s.state == nil || s.incarnation != e.Incarnation || n.State() == node.Crashed {
 			continue
 		}
-		if text := show(s.state()); text != s.last {
+		if text := showState(s.state()); text != s.last {
 			s.last = text
 			r.states[n.Name] = s
 			r.log.Attach(e.Number, trace.AttachedState, []byte(text))
 		}
 	}
+}
+
+// showState is like show, but writes the named constants among the fields of a struct by their names. So a role reads
+// "leader", and not 2.
+func showState(state any) string {
+	text, v := show(state), reflect.Indirect(reflect.ValueOf(state))
+	var members map[string]json.RawMessage
+	if v.Kind() != reflect.Struct || json.Unmarshal([]byte(text), &members) != nil {
+		return text
+	}
+	hasNames := false
+	for field, value := range v.Fields() {
+		isInteger := value.CanInt() || value.CanUint()
+		if !field.IsExported() || !isInteger || !field.Type.Implements(reflect.TypeFor[fmt.Stringer]()) {
+			continue
+		}
+		tag, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if name := cmp.Or(tag, field.Name); members[name] != nil {
+			members[name], _ = json.Marshal(fmt.Sprint(value)) // Sprint survives a panic of the method
+			hasNames = true
+		}
+	}
+	if !hasNames {
+		return text
+	}
+	return show(members)
 }
 
 // show returns a value as JSON, or as fmt prints it.
