@@ -67,6 +67,8 @@ type Haste struct {
 	Property string
 	// Part is by how much the wait is divided.
 	Part int
+	// Calm, if it is not 0, is a time by which the plan has done its harm. A wait of the test that spans it ends then.
+	Calm time.Duration `json:",omitempty"`
 }
 
 // leastPatience is how long a run waits in any case. A shorter wait would not tell work that hangs from slow work.

@@ -1,10 +1,8 @@
 package shrink
 
 import (
-	"cmp"
 	"math"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -12,8 +10,7 @@ import (
 )
 
 // Where each fault moves all that follows, as in a system with elections, hardly any fault can be left out. But some of the
-// same faults may do the same harm at another moment, with some probability. So the search draws smaller plans at random,
-// each in a schedule of its own.
+// same faults may do the same harm at another moment, with some probability. So the search draws smaller plans at random.
 
 // mostMisses is how many of them in a row may pass. The first round tries only one batch, because other schedules are a
 // cheaper way out, and they come in the second.
@@ -29,12 +26,7 @@ func (s *Search) drawFaults() {
 		order := s.best.byDistance()
 		var cases []plan.Case
 		for i := 0; i < batch && len(order) > 0; i++ {
-			draw := s.drawStretch // its runs are short, so it gets most of them
-			if i%4 == 0 {
-				draw = s.drawFew
-			}
-			if c := draw(order); len(c.Faults) < len(s.best.Faults) {
-				c.Luck, c.FIFO = otherSchedules+1+s.rand.Uint64N(1<<20), false
+			if c := s.draw(i, order); len(c.Faults) < len(s.best.Faults) {
 				cases = append(cases, c)
 			}
 		}
@@ -44,13 +36,33 @@ func (s *Search) drawFaults() {
 	}
 }
 
+// draw returns the i-th plan of a batch, given the faults by their distance. Most plans keep a beginning of the run. The
+// others have a schedule of their own.
+func (s *Search) draw(i int, numbers []int) (c plan.Case) {
+	chain := s.best.inOrder(numbers)
+	switch i % 8 {
+	case 0:
+		c = s.drawFew(numbers)
+	case 4:
+		c = s.drawStretch(chain)
+	case 2, 6:
+		return s.drawSplice(chain)
+	default:
+		return s.drawMerge(chain)
+	}
+	c.Luck, c.FIFO = otherSchedules+1+s.rand.Uint64N(1<<20), false
+	return c
+}
+
+// mostlyLow returns a number from 1 to n.
+func (s *Search) mostlyLow(n int) int { return int(math.Pow(float64(n+1), s.rand.Float64())) }
+
 // drawFew returns a case with a few of some faults, most often the first ones. They begin a little sooner, as all does in a
 // quieter world. They may last longer, since one long fault can do the work of several.
 func (s *Search) drawFew(numbers []int) plan.Case {
-	low := func(n int) int { return int(math.Pow(float64(n+1), s.rand.Float64())) } // from 1 to n, most often low
 	var some []int
-	for range low(min(len(numbers), enoughFaults<<min(s.round, 8))) {
-		some = append(some, numbers[low(len(numbers))-1])
+	for range s.mostlyLow(min(len(numbers), enoughFaults<<min(s.round, 8))) {
+		some = append(some, numbers[s.mostlyLow(len(numbers))-1])
 	}
 	c := s.best.only(some...)
 	s.moveUp(c.Faults, upTo(s.rand, margin))
@@ -64,7 +76,6 @@ func (s *Search) drawFew(numbers []int) plan.Case {
 // has come soon after the last fault, the trial ends as soon after its own, which makes it cheap.
 func (s *Search) drawStretch(numbers []int) plan.Case {
 	r := &s.best
-	numbers = slices.SortedFunc(slices.Values(numbers), func(a, b int) int { return cmp.Compare(r.began(a), r.began(b)) })
 	wait, n := r.At-r.began(numbers[len(numbers)-1]), 1+s.rand.IntN(len(numbers))
 	from := []int{0, len(numbers) - n, s.rand.IntN(len(numbers) - n + 1)}[s.rand.IntN(3)] // the first, the last, or any
 	c := r.only(numbers[from : from+n]...)

@@ -62,6 +62,11 @@ func (r *failing) began(number int) time.Duration {
 // struck reports whether a fault has had a part in the run.
 func (r *failing) struck(number int) bool { return r.began(number) != Never }
 
+// inOrder sorts the numbers of some faults by when these began.
+func (r *failing) inOrder(numbers []int) []int {
+	return slices.SortedFunc(slices.Values(numbers), func(a, b int) int { return cmp.Compare(r.began(a), r.began(b)) })
+}
+
 // opAt returns when an operation is due.
 func (r *failing) opAt(number int) time.Duration { return time.Duration(r.Ops[number].At) }
 

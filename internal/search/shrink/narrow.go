@@ -30,13 +30,16 @@ func (s *Search) narrowStorm() {
 			cases = append(cases, adding(r.withFaults(r.isSetting), atReplicas(a.Fault, r.Calls)))
 		}
 	}
-	s.try(cases...)
+	s.try(cases[:min(len(cases), mostSuspects)]...)
 }
 
 // narrowFaults replaces faults that are too many, or touch too many nodes, by one fault at one call. If they are few,
 // it also tries to replace each wide fault alone.
 func (s *Search) narrowFaults() {
 	if s.round > 1 || !s.best.isWide() {
+		return
+	}
+	if s.round == 1 && len(s.best.byDistance()) > 2*enoughFaults { // the first round has found no such call for a long chain
 		return
 	}
 	s.narrow(func(r *failing) []plan.Case {

@@ -19,9 +19,11 @@ var passes = []pass{
 	{"ending a process at each step of the value", (*Search).narrowStorm},
 	{"keeping the faults near the failure", (*Search).nearestFaults},
 	{"looking for the time at which things go wrong", (*Search).cutEnd},
+	{"ending the runs sooner", (*Search).findRest},
 	{"leaving out faults", (*Search).dropFaults},
 	{"trying one fault at one call instead", (*Search).narrowFaults},
 	{"leaving out operations", (*Search).dropOps},
+	{"leaving out idle time", (*Search).closeGaps},
 	{"letting a stall provide the timing", (*Search).narrowOps},
 	{"letting one fault do the work of several", (*Search).stretchFaults},
 	{"drawing smaller plans", (*Search).drawFaults},
@@ -53,6 +55,7 @@ type Search struct {
 	round   int             // from 0
 	doing   string
 	start   time.Duration // of the first fault in the first case; no plan that is drawn begins before
+	rest    time.Duration // see findRest; 0 if trials don't end sooner
 	rand    *rand.Rand
 	spending
 }

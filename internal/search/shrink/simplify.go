@@ -96,7 +96,8 @@ func rounder(f *faults.Fault) (out []faults.Fault) {
 
 // simplifyValues makes what the operations have drawn simpler.
 func (s *Search) simplifyValues() {
-	if s.Values != nil && len(s.best.Ops) > 0 {
+	isTooEarly := s.round == 0 && len(s.best.Faults) > 2*enoughFaults // most operations may still go
+	if s.Values != nil && len(s.best.Ops) > 0 && !isTooEarly {
 		s.Values(s.best.Clone(), func(c plan.Case) bool { return s.try(c) == 0 })
 	}
 }

@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,10 +31,7 @@ func (s *Search) firstFailing(candidates []plan.Case) (int, Result) {
 	var cases []plan.Case
 	for i, c := range candidates {
 		if key := keyOf(c); !s.passed[key] && !slices.Contains(keys, key) {
-			if c.Until == 0 { // what has not failed some time after the best did is as good as passing
-				c.Until = s.best.At + s.best.At/4 + time.Second
-			}
-			numbers, keys, cases = append(numbers, i), append(keys, key), append(cases, c)
+			numbers, keys, cases = append(numbers, i), append(keys, key), append(cases, s.hurried(c))
 		}
 	}
 	if len(cases) == 0 || s.passEnds() {
@@ -52,13 +50,26 @@ func (s *Search) firstFailing(candidates []plan.Case) (int, Result) {
 	return -1, Result{}
 }
 
+// hurried returns a case as its trial runs it. What has not failed some time after the best did is as good as passing.
+func (s *Search) hurried(c plan.Case) plan.Case {
+	longer := time.Duration(0)
+	if s.rest > 0 && !s.careful && c.Until != forEver {
+		c.Haste.Calm = s.endOf(c) + s.rest
+		longer = max(s.endOf(c)-s.endOf(s.best.Case), 0)
+	}
+	if c.Until == 0 {
+		c.Until = s.best.At + s.best.At/4 + time.Second + longer
+	}
+	return c
+}
+
 // forEver lets a trial run to the end of its world.
 const forEver = 100 * 365 * 24 * time.Hour
 
 // adopt makes a case the best that has failed in a trial. It reports false if the case is not confirmed.
 func (s *Search) adopt(c plan.Case, r Result) bool {
 	next := failing{c.Clone(), r}
-	next.Until, next.Clues = 0, s.best.Clues
+	next.Until, next.Haste, next.Clues = 0, plan.Haste{}, s.best.Clues
 	if s.careful {
 		if !s.confirm(&next) {
 			s.passed[keyOf(c)] = true
@@ -105,7 +116,7 @@ func (s *Search) confirmBest() bool {
 // keyOf identifies a case among those of one search.
 func keyOf(c plan.Case) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d %d %v %d\n", c.Seed, c.Luck, c.FIFO, c.Until)
+	fmt.Fprintf(&b, "%d %d %v %d\n", c.Seed, c.Luck, c.FIFO, cmp.Or(c.Until, c.Haste.Calm))
 	for i := range c.Faults {
 		b.WriteString(c.Faults[i].String())
 		b.WriteByte('\n')

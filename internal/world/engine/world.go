@@ -282,6 +282,9 @@ func (w *World) Run(d time.Duration) {
 	if in := &w.input; in.Haste.Part > 1 && w.nodes.Weather().Healed && in.EndsBy(w.now()) {
 		d = in.Haste.Shorten(d)
 	}
+	if left := w.input.Haste.Calm - w.now(); left > 0 {
+		d = min(d, left)
+	}
 	w.injector.TestWaits(d)
 	kernel.Sleep(d)
 	w.databases.awaitFailover()

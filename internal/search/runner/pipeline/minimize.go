@@ -196,7 +196,7 @@ func (m *minimizer) slipped(o *pool.Outcome) bool {
 func (m *minimizer) try(cases []plan.Case) iter.Seq[shrink.Result] {
 	tasks := make([]pool.Task, len(cases))
 	for i, c := range cases {
-		c.Haste = m.haste
+		c.Haste.Property, c.Haste.Part = m.haste.Property, m.haste.Part
 		tasks[i] = m.task(c)
 		tasks[i].Brief = true
 	}
