@@ -197,6 +197,25 @@ func (n *network) pair(a *Action, way route, datagram bool) {
 // flight is how long a packet may take on the usual links.
 const flight = 2 * time.Millisecond
 
+// markOneWay finds the lines of the program that send without waiting for an answer, as replicas do that have a
+// connection for each direction. Such a line sends again and again on one connection, and never gets an answer on any.
+func markOneWay(messages []*Action) {
+	const fewest = 3
+	type sender struct{ place, conn string }
+	packets := slices.DeleteFunc(slices.Clone(messages), func(a *Action) bool { return a.Decoded != nil || a.Place == "" })
+	arrived, goesOn, isAnswered := make(map[sender]int), make(map[string]bool), make(map[string]bool)
+	for _, a := range packets {
+		if by := (sender{a.Place, a.Conn}); a.Arrived() && a.Request == nil {
+			arrived[by]++
+			goesOn[a.Place] = goesOn[a.Place] || arrived[by] >= fewest
+		}
+		isAnswered[a.Place] = isAnswered[a.Place] || a.Reply != nil
+	}
+	for _, a := range packets {
+		a.OneWay = a.OneWay || goesOn[a.Place] && !isAnswered[a.Place]
+	}
+}
+
 // finishMessages adds what is known of them only at the end of the run.
 func (r *reader) finishMessages() {
 	messages, ends := r.All(Message), r.All(Process)
@@ -216,7 +235,9 @@ func (r *reader) finishMessages() {
 		}
 		a.InFlight = !a.Arrived() && r.End-a.At < flight
 	}
+	markOneWay(messages)
 	findCallers(messages, r.network.callers)
 	r.nameCalls(messages)
 	r.passOver(messages)
+	r.passOverScriptLoads(messages)
 }

@@ -205,10 +205,15 @@ func (d *Departure) findRace(theirs []*Step) {
 			if other == read || !read.reads(other) || visibleAt(other) <= read.At || sameActor(read, other) {
 				continue
 			}
-			late := find(writes, func(s *Step) bool {
+			isLate := func(s *Step) bool {
 				isOwn := sameActor(read, s) || read.Actor() == 0 || s.Actor() == 0
 				return isOwn && s != other && s.Index >= read.Index && committedAt(s) > committedAt(other)
-			})
+			}
+			isToSameKey := func(s *Step) bool { return s.Speaks("redis") && s.sharesKey(read) && isLate(s) }
+			late := find(writes, isLate)
+			if late != nil && late.Speaks("redis") {
+				late = cmp.Or(find(writes, isToSameKey), late)
+			}
 			isCertain := late != nil && (sameActor(read, late) && !sameActor(late, other) || instead != nil)
 			score := 0
 			if instead != nil || late == read && read.differs {

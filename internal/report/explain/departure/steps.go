@@ -124,12 +124,18 @@ func (s *Step) writesTo(row trace.RowDifference) bool {
 	if s.IsSQL() {
 		return slices.Contains(s.tables, sqltext.TableName(row.Table))
 	}
+	if s.Speaks("redis") {
+		return s.To == row.Server && s.touchesFamily(row.Table)
+	}
 	return s.IsMessage() && s.To == row.Server || s.Kind == action.Write && s.From == row.Server
 }
 
 // reads reports whether a step may read what another writes.
 func (s *Step) reads(write *Step) bool {
 	if !s.IsRequest() || s.Response == nil || s.Hop().To != write.Hop().To {
+		return false
+	}
+	if s.Speaks("redis") && !s.sharesKey(write) {
 		return false
 	}
 	if !s.IsSQL() {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/report/explain/action"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
@@ -241,5 +242,28 @@ func TestGreetingIsNoRequest(t *testing.T) {
 	text := Of(l.fail("RCPT was refused"), newScript().twin()).Timeline()
 	if !strings.Contains(text, " RCPT TO:<order-7> → 550 unknown") || strings.Contains(text, "220 ready →") {
 		t.Errorf("the timeline is:\n%s", text)
+	}
+}
+
+// Replicas often have a connection for each direction, on which no message ever gets a response.
+func TestOneWayMessagesLackNoResponse(t *testing.T) {
+	for _, answered := range []bool{false, true} {
+		s := newScript()
+		s.place = "link.go:7"
+		if answered {
+			s.request(1, "a", "b", "ping", "pong")
+		}
+		for i := range 3 {
+			way, data := fmt.Sprint("tcp a:49153->b:80#2/", i), trace.Text("packet", "data")
+			sent := s.Add(trace.Send, "a", way, data)
+			s.Attach(sent, trace.AttachedPayload, fmt.Append(nil, "entry ", i))
+			s.AddCaused(sent, trace.Deliver, "b", way, data)
+			s.at += time.Second
+		}
+		h := action.Of(s.fail("lost"))
+		messages := h.All(action.Message)
+		if got := eventOf(messages[len(messages)-1], h.End).Result == noAnswer; got != answered {
+			t.Errorf("where the line has had a response before (%v), it lacks one: %v", answered, got)
+		}
 	}
 }
