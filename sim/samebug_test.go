@@ -98,13 +98,13 @@ func TestReportSaysThatAFailureNeedsAStrictDisk(t *testing.T) {
 }
 
 // At most 3 of the 24 seeds that are compared lose the file, which is too few to be sure.
-func TestReportSaysThatARareFailureMayNeedAStrictDisk(t *testing.T) {
+func TestRareFailureIsNotBlamedOnTheDisk(t *testing.T) {
 	report, f := minimizedIn(t, func(w *sim.World) {
 		if w.Seed()%8 == 0 {
 			saving(true)(w)
 		}
 	})
-	if !strings.Contains(report, "may need a disk that is stricter than ext4") || f.StrictDisk {
+	if strings.Contains(report, "stricter") || f.StrictDisk {
 		t.Errorf("the report says:\n%s", report)
 	}
 }

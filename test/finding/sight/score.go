@@ -23,6 +23,9 @@ type recording struct {
 	Twin    []byte // the trace of a similar run that passes; nil if there is none
 	// Unpreempted is the trace of the same run without its last preemption; nil if the failure needs none.
 	Unpreempted []byte
+	// Chain and Controls have the traces of story.Known, and NoReturn its moment.
+	Chain, Controls [][]byte
+	NoReturn        *plan.NoReturn
 }
 
 // report returns what go test prints of the failure, apart from its plan and its suspect lines. If without is
@@ -32,7 +35,7 @@ func (r *recording) report(without string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	known := story.Known{Without: without}
+	known := story.Known{Without: without, NoReturn: report.NoReturn(r.NoReturn)}
 	if r.Twin != nil {
 		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
 			return "", err
@@ -44,8 +47,28 @@ func (r *recording) report(without string) (string, error) {
 		}
 		known.Passing = cmp.Or(known.Passing, known.Unpreempted)
 	}
-	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *results.Detail { return r.Failing.Detail }}
-	return report.Failure(o, story.Of(run, known), report.Screen), nil
+	if known.Chain, err = readRuns(r.Chain); err != nil {
+		return "", err
+	}
+	if known.Controls, err = readRuns(r.Controls); err != nil {
+		return "", err
+	}
+	return report.Failure(outcomeOf(r.Case, r.Failing), story.Of(run, known), report.Screen), nil
+}
+
+func readRuns(traces [][]byte) (runs []*trace.Run, err error) {
+	for _, data := range traces {
+		run, err := trace.ReadRun(bytes.NewReader(data))
+		if err != nil {
+			return nil, err
+		}
+		runs = append(runs, run)
+	}
+	return runs, nil
+}
+
+func outcomeOf(c plan.Case, a *worker.Answer) *pool.Outcome {
+	return &pool.Outcome{Outcome: a.Outcome, Case: c, Detail: func() *results.Detail { return a.Detail }}
 }
 
 // A tired reader looks at one screen, and opens a few of the places there. Each shows some lines around it.

@@ -224,16 +224,21 @@ func (t *builder) branchEvents(chosen []*trace.Branch) (events []Event) {
 		if !slices.Contains(chosen, b) {
 			continue
 		}
-		e := t.branchEvent(b)
-		if p := t.errorAt(b); p != nil {
-			e = t.describeError(p)
-		}
+		e := t.describeBranch(b)
 		if b.Caller == callers[b.Goroutine] {
 			e.Caller = ""
 		}
 		events, callers[b.Goroutine] = append(events, e), b.Caller
 	}
 	return events
+}
+
+// describeBranch shows the whole way of an error, if that ends at the branch.
+func (t *builder) describeBranch(b *trace.Branch) Event {
+	if p := t.errorAt(b); p != nil {
+		return t.describeError(p)
+	}
+	return t.branchEvent(b)
 }
 
 func (t *builder) branchEvent(b *trace.Branch) Event {

@@ -20,6 +20,12 @@ type Known struct {
 	Passing *trace.Run
 	// Unpreempted is the same run without its last preemption, if that passes. It is the twin if there are no faults.
 	Unpreempted *trace.Run
+	// Chain has the runs that lack one of the earlier faults each, and pass too. They are in the order of those faults.
+	Chain []*trace.Run
+	// Controls have all faults at other times, and pass.
+	Controls []*trace.Run
+	// NoReturn is nil unless other runs have shown when the damage was done.
+	NoReturn *NoReturn
 	// Rescheduled says that the twin has the same plan and another schedule. StoppedAt is when the
 	// twin was stopped, or 0 if its test has run to its end.
 	Rescheduled bool
@@ -49,6 +55,8 @@ type builder struct {
 	// The runs are compared until end, which is the same unless the twin ends sooner.
 	last, end time.Duration
 
+	chain []*link // the faults that the failure is known to need
+
 	// decided are the branches that the program has chosen, and unusual those that only this run has.
 	decided, unusual []*trace.Branch
 	errors           []*errorPath
@@ -76,8 +84,10 @@ func Of(run *trace.Run, known Known) *Story {
 	s.clients = clientNodes(run)
 	s.Headline = short(headline(s.Message), maxHeadline)
 	s.Message = short(s.NameClients(s.Message), maxMessage)
-	t := newBuilder(run, failed, known.Passing)
+	t := newBuilder(action.Of(run), failed, known.Passing)
+	t.chain = t.links(known)
 	t.fillEvents(s, known)
+	t.numberCounts(s)
 	s.Events = append(s.Events, t.failure())
 	s.Contradiction, s.Twin, s.Machines = t.describeContradiction(), t.describeTwin(s, known), t.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
@@ -105,8 +115,9 @@ func failureOf(run *trace.Run) *trace.Event {
 	return failed
 }
 
-func newBuilder(run *trace.Run, failed *trace.Event, passing *trace.Run) *builder {
-	t := &builder{History: action.Of(run), failed: failed, fork: failed.At, firstFault: failed.At, last: failed.At}
+func newBuilder(h *action.History, failed *trace.Event, passing *trace.Run) *builder {
+	run := h.Run
+	t := &builder{History: h, failed: failed, fork: failed.At, firstFault: failed.At, last: failed.At}
 	if all := t.suspects(); len(all) > 0 && !slices.ContainsFunc(all, func(a *action.Action) bool { return a.Until == 0 }) {
 		t.last = slices.MaxFunc(all, func(a, b *action.Action) int { return cmp.Compare(a.Until, b.Until) }).Until
 	}
@@ -191,6 +202,8 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 	counted := slices.ContainsFunc(slices.Concat(s.Events, s.Code), func(e Event) bool { return e.Counts != nil })
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
+	case len(t.chain) > 1:
+		passes = "The same run passes without any one numbered fault"
 	case differsFromSerial(t.Run), !counted && (s.hasFinding() || len(t.suspects()) > 0):
 		return ""
 	case t.twin == nil:
@@ -211,6 +224,9 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 	}
 	if known.StoppedAt > 0 {
 		passes += ", at least until " + clock(known.StoppedAt, t.failed.At)
+	}
+	if len(t.chain) > 1 {
+		return passes + ". The counts compare this run with those."
 	}
 	return passes + ". The counts compare this run with that one."
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/report/explain/action"
 	"github.com/terrella-go/terrella/internal/report/explain/database"
+	"github.com/terrella-go/terrella/internal/report/explain/flow"
 	"github.com/terrella-go/terrella/internal/report/explain/follow"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
@@ -26,8 +27,10 @@ const (
 	ofQueuedJob
 	// ofDifferences is for all other failures, and shows what differs from the twin.
 	ofDifferences
+	// ofChain takes its place if the failure needs many faults, and shows what each of them has changed.
+	ofChain
 
-	anyLayout = ofValue | ofInvariant | ofQueuedJob | ofDifferences
+	anyLayout = ofValue | ofInvariant | ofQueuedJob | ofDifferences | ofChain
 )
 
 // A section adds one kind of evidence to a timeline.
@@ -39,23 +42,25 @@ type section struct {
 
 // eventSections show what the nodes did. If two of them have the same event, the earlier section describes it.
 var eventSections = []section{
+	{"chain", anyLayout, (*draft).chainEvents},
+	{"no return", anyLayout, (*draft).noReturnEvents},
 	{"faults", anyLayout &^ ofValue, (*draft).faults},
 	{"triggering fault", ofValue, (*draft).triggeringFault},
 	{"repeats of a value", ofValue, (*draft).repeatsOfValue},
-	{"overtaken write", ofDifferences, (*draft).overtaken},
+	{"overtaken write", ofDifferences | ofChain, (*draft).overtaken},
 	{"differences", ofQueuedJob | ofDifferences, (*draft).differences},
 	{"closed connection", ofDifferences, (*draft).quietEnd},
-	{"contradiction", ofDifferences, (*draft).contradiction},
+	{"contradiction", ofDifferences | ofChain, (*draft).contradiction},
 	{"data", anyLayout &^ ofInvariant, func(d *draft) []Event { return d.data }},
-	{"last writers", ofDifferences, (*draft).lastWriters},
+	{"last writers", ofDifferences | ofChain, (*draft).lastWriters},
 	{"databases", anyLayout, func(d *draft) []Event { return d.evidence(d.account) }},
 	{"failovers", anyLayout, (*draft).handovers},
 }
 
 // codeSections show what the goroutines did around those events. Each may leave out what an earlier one has shown.
 var codeSections = []section{
-	{"assignments", anyLayout &^ ofValue, func(d *draft) []Event { return d.assignments(d.branches) }},
-	{"branches", anyLayout, func(d *draft) []Event { return d.branchEvents(d.branches) }},
+	{"assignments", anyLayout &^ (ofValue | ofChain), func(d *draft) []Event { return d.assignments(d.branches) }},
+	{"branches", anyLayout &^ ofChain, func(d *draft) []Event { return d.branchEvents(d.branches) }},
 	{"ignored error", anyLayout, (*draft).ignoredError},
 	{"stuck workers", anyLayout, (*draft).waits},
 }
@@ -116,6 +121,8 @@ func (d *draft) chooseLayout() {
 		s.Followed, d.layout = nil, ofQueuedJob
 	case s.Followed != nil:
 		d.layout = ofValue
+	case d.isLongChain():
+		d.layout = ofChain
 	default:
 		d.layout = ofDifferences
 	}
@@ -133,7 +140,9 @@ func (d *draft) addEvents() {
 	}
 	events = inOrder(events)
 	if d.layout != ofValue {
-		d.story.Events = events
+		isBranch := func(e Event) bool { return e.Kind == Branch }
+		d.story.Code = flow.Filter(events, isBranch)
+		d.story.Events = slices.DeleteFunc(events, isBranch)
 		return
 	}
 	path := followed(d.story.Followed)
@@ -153,6 +162,7 @@ func (d *draft) addCode() {
 			}
 		}
 	}
+	d.code = slices.DeleteFunc(d.code, func(e Event) bool { return slices.ContainsFunc(s.Code, e.same) })
 	slices.SortStableFunc(d.code, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	s.Code = merge(s.Code, d.code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
 }

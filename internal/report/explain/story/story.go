@@ -97,6 +97,9 @@ type Event struct {
 	// difference. Note says how a request differs from an earlier one.
 	Counts *[2]int `json:"counts,omitempty"`
 	Note   string  `json:"note,omitempty"`
+	// Link is the number of a fault in a chain of several that the failure needs, from 1. For any other event, it says
+	// which of those faults the twin lacks that its counts are about.
+	Link int `json:"link,omitempty"`
 	// Transaction is the server's id of the one that a statement belongs to, in the story of a broken invariant.
 	Transaction string `json:"transaction,omitempty"`
 	// Wrong marks what should not have been: an answer that contradicts others, data that is lost,
@@ -130,6 +133,8 @@ const (
 	Error     Kind = "error"   // a call on a socket or a file fails
 	Missing   Kind = "missing" // only the twin does it, and the text begins with that
 	Failure   Kind = "failure"
+
+	PointOfNoReturn Kind = "noreturn" // see NoReturn
 
 	// These occur only in Story.Code.
 	Branch Kind = "branch"

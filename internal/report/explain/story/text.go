@@ -107,9 +107,15 @@ func (s *Story) row(e Event) row {
 	}
 	switch e.Kind {
 	case Fault:
-		if who = "fault"; e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
+		who = "fault"
+		if e.Link > 0 {
+			who = fmt.Sprint("fault ", e.Link)
+		}
+		if e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
 			what += ", until " + s.clock(e.Until)
 		}
+	case PointOfNoReturn:
+		who = "no return"
 	case Missing:
 		who, what = "missing", who+" "+strings.TrimPrefix(what, onlyInTwin)
 	case Failure:
@@ -117,6 +123,9 @@ func (s *Story) row(e Event) row {
 	}
 	if e.Counts != nil {
 		counts = fmt.Sprintf("%d vs %d", e.Counts[0], e.Counts[1])
+		if e.Link > 0 {
+			counts += fmt.Sprint(" without fault ", e.Link)
+		}
 	} else if e.Transaction != "" {
 		counts = e.Transaction
 	} else if e.Node != "" {

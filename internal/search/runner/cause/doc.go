@@ -5,4 +5,9 @@
 //
 // A report compares a failing world with its twin, which is the most similar world that passes. A
 // [TwinSearch] finds it in at most four more runs, and the failure file keeps it.
+//
+// # Chains
+//
+// The twin lacks the last fault, which may be a harmless one. So in a [Chain] of several, each earlier fault gets a twin
+// too, and [Inquiry.NoReturn] looks for the moment at which the damage was done.
 package cause

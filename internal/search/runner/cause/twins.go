@@ -31,7 +31,7 @@ func (s TwinSearch) runs(d *results.Detail) int {
 		return 0
 	case !s.Replay:
 		return 4
-	case len(d.Begun) > MaxFaults:
+	case len(d.Begun) > MaxLinks:
 		return 1
 	}
 	return 2
@@ -95,15 +95,26 @@ func serialTwin(c plan.Case, passes func(plan.Case) bool) *plan.Twin {
 }
 
 func caseOfTwin(d *results.Detail, f *results.Failure, twin plan.Twin) plan.Case {
-	c := d.Case.Clone()
-	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
-	if twin.Redraw != 0 {
-		c.Redraw, c.RedrawFrom = uint64(twin.Redraw), twin.RedrawFrom
-		return c
+	if twin.Redraw == 0 {
+		return withOnly(d, f, d.Begun[:twin.Faults])
 	}
-	c.Faults = nil
-	for _, i := range slices.Sorted(slices.Values(d.Begun[:twin.Faults])) {
-		c.Faults = append(c.Faults, d.Case.Faults[i])
+	c := d.Case.Clone()
+	c.Until, c.Redraw, c.RedrawFrom = waitedFor(f), uint64(twin.Redraw), twin.RedrawFrom
+	return c
+}
+
+// waitedFor returns how long a similar run waits for a failure. The same check may come a little later there.
+func waitedFor(f *results.Failure) time.Duration { return f.At + f.At/8 + time.Second }
+
+// withOnly returns the case of a failure with some of the faults that have begun, by their indexes. It keeps the
+// settings that never begin, such as the load, since the runs would otherwise differ from the start.
+func withOnly(d *results.Detail, f *results.Failure, kept []int) plan.Case {
+	c := d.Case.Clone()
+	c.Until, c.Faults = waitedFor(f), nil
+	for i, fault := range d.Case.Faults {
+		if slices.Contains(kept, i) || fault.Spec().Setting && !slices.Contains(d.Begun, i) {
+			c.Faults = append(c.Faults, fault)
+		}
 	}
 	return c
 }

@@ -2,12 +2,15 @@ package cause
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
+
+func kills(n int) []faults.Fault { return slices.Repeat([]faults.Fault{{Kind: "kill"}}, n) }
 
 func TestFindTwin(t *testing.T) {
 	for _, c := range []struct {
@@ -24,7 +27,7 @@ func TestFindTwin(t *testing.T) {
 	} {
 		var twin *plan.Case
 		runs := 0
-		d := &results.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, c.faults+1)}} // one never begins
+		d := &results.Detail{Case: plan.Case{Given: true, Faults: kills(c.faults + 1)}} // one never begins
 		for i := range c.faults {
 			d.Begun = append(d.Begun, c.faults-i)
 		}
@@ -49,7 +52,7 @@ func TestFindTwin(t *testing.T) {
 }
 
 func TestReplayOfManyFaultsTriesOnlyNone(t *testing.T) {
-	d := &results.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, 70)}, Begun: make([]int, 70)}
+	d := &results.Detail{Case: plan.Case{Given: true, Faults: kills(70)}, Begun: make([]int, 70)}
 	var tried []int
 	edited := &plan.Twin{Faults: 71}
 	TwinSearch{Replay: true, Saved: edited}.Find(d, new(results.Failure), func(one plan.Case) bool {

@@ -20,7 +20,8 @@ type Explanation struct {
 	Story *story.Story // nil then, and also if the world does not fail when it is recorded
 
 	twin     *plan.Twin // nil if no similar run passes
-	timedOut bool       // the test had no time left to record the world
+	noReturn *plan.NoReturn
+	timedOut bool // the test had no time left to record the world
 }
 
 func (v *investigation) explain(r Result) Explanation {
@@ -29,12 +30,16 @@ func (v *investigation) explain(r Result) Explanation {
 		v.Remember(r.First.Case, run)
 	}
 	file := v.File(&r)
-	return v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: file.InAllSchedules()})
+	twins := cause.TwinSearch{Always: file.InAllSchedules()}
+	return v.compare(r.Smallest(), r.Saved.Name, report.Known(file), twins, func(run *trace.Run) *plan.NoReturn {
+		v.Observer.Step("looking for the point of no return")
+		return v.inquiry(r).NoReturn(run)
+	})
 }
 
 // Explain runs the last stage alone, for a failure that has no file.
 func (p *Pipeline) Explain(o *pool.Outcome) Explanation {
-	return p.compare(o, "", story.Known{}, cause.TwinSearch{Replay: true})
+	return p.compare(o, "", story.Known{}, cause.TwinSearch{Replay: true}, func(*trace.Run) *plan.NoReturn { return nil })
 }
 
 // ExplainSaved runs the last stage alone, for a saved failure that has occurred again in a trial.
@@ -44,13 +49,20 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 	if q.First == t.Base {
 		twins.Saved, twins.Always = f.Twin, f.InAllSchedules()
 	}
-	r.Explanation = p.compare(q.First, f.Name, known, twins)
+	r.Explanation = p.compare(q.First, f.Name, known, twins, func(*trace.Run) *plan.NoReturn {
+		if q.First.Found() != f.Found { // the program has changed, or this is another run
+			return nil
+		}
+		return f.NoReturn
+	})
 	return &r
 }
 
 // compare records a world that fails, and compares it with its twin. The failure file is the one to name in
 // the command that repeats the run.
-func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch) (e Explanation) {
+func (p *Pipeline) compare(
+	o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch, noReturn func(*trace.Run) *plan.NoReturn,
+) (e Explanation) {
 	if o.Steps > MostRecordedSteps || o.Failure.Machine {
 		return e
 	}
@@ -73,6 +85,9 @@ func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twin
 	} else if e.twin != nil {
 		known.Passing, known.Rescheduled, known.StoppedAt = twin.trace(), e.twin.Redraw != 0, twin.stoppedAt
 	}
+	twin.addChain(&known, o, e.twin)
+	e.noReturn = noReturn(e.Run)
+	known.NoReturn = report.NoReturn(e.noReturn)
 	e.Story = story.Of(e.Run, known)
 	e.Story.Keep(e.Run)
 	return e
@@ -101,6 +116,28 @@ func (t *twinRecorder) passes(c plan.Case) bool {
 		t.stoppedAt = c.Until
 	}
 	return true
+}
+
+// addChain records the runs that tell what each earlier fault of a failure has changed, given its own twin.
+func (t *twinRecorder) addChain(known *story.Known, o *pool.Outcome, own *plan.Twin) {
+	chain := cause.ChainOf(o.Detail(), o.Failure)
+	twins := chain.Twins(own)
+	if o.Steps*uint64(len(twins)) > MostRecordedSteps || o.Serial != nil {
+		return
+	}
+	known.Chain = t.passingOf(twins)
+	if known.Chain != nil {
+		known.Controls = t.passingOf(chain.Controls())
+	}
+}
+
+func (t *twinRecorder) passingOf(cases []plan.Case) (runs []*trace.Run) {
+	for _, c := range cases {
+		if t.passes(c) {
+			runs = append(runs, t.trace())
+		}
+	}
+	return runs
 }
 
 func (t *twinRecorder) trace() *trace.Run { return decoded(t.passing.Trace(trace.Meta{})) }

@@ -36,9 +36,6 @@ func (r *Result) Doubts() (text string) {
 	if r.Reduction.needsStrictDisk() {
 		text += fmt.Sprintf("\nThe failure needs a disk that is stricter than ext4, as POSIX allows: "+
 			"%d of %d worlds fail with such a disk, and none with ext4.\n", r.Reduction.strict, ext4Runs)
-	} else if r.Reduction.strict > 0 {
-		text += fmt.Sprintf("\nThe failure may need a disk that is stricter than ext4: none of %d worlds fails "+
-			"with ext4, but the stricter disk also fails in only %d.\n", ext4Runs, r.Reduction.strict)
 	}
 	if mismatch := r.lastReplay().mismatch; r.Confirmation.Repeats && mismatch != "" {
 		text += "\nThe failure file was replayed, and is not the same run: " + mismatch + ".\n"

@@ -1,0 +1,176 @@
+package story
+
+// This file tells a chain of faults as a chain. The last fault that a failure needs is often a harmless one, such as a
+// restart that only shows the damage. So each earlier fault has a twin of its own, which lacks just that fault.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/report/explain/action"
+)
+
+// The faults of a chain share chainRoom lines for what they have changed, but none gets more than linkRoom.
+const chainRoom, linkRoom = 12, 4
+
+// A link is a fault that the failure needs. Its builder compares the run with one that lacks it.
+type link struct {
+	*builder
+	fault *action.Action
+	// steps are what the run does only because of this fault, the most telling ones first.
+	steps []step
+}
+
+// A step is an action or a branch that some twin lacks.
+type step struct {
+	Event
+	// passing is how many of the twins and controls do such a thing at any time. What they do is seldom the mistake.
+	passing int
+}
+
+// A census counts the passing runs that have each class of action, and that take each branch.
+type census struct {
+	classes map[class]int
+	places  map[string]int
+}
+
+func (c census) add(h *action.History) {
+	classes, places := make(map[class]bool), make(map[string]bool)
+	for _, a := range h.Actions {
+		classes[classOf(a, h.End)] = true
+	}
+	if code := h.Run.Code; code != nil {
+		for _, b := range code.Branches {
+			places[b.Place] = true
+		}
+	}
+	for class := range classes {
+		c.classes[class]++
+	}
+	for place := range places {
+		c.places[place]++
+	}
+}
+
+// links returns the needed faults in the order of the run. The last one is that of the story's own twin.
+func (t *builder) links(known Known) (chain []*link) {
+	if t.neededFault() < 0 || known.Chain == nil && known.NoReturn == nil {
+		return nil
+	}
+	var builders []*builder
+	for _, twin := range known.Chain {
+		builders = append(builders, newBuilder(t.History, t.failed, twin))
+	}
+	passing := census{make(map[class]int), make(map[string]int)}
+	for _, b := range append(builders, t) {
+		passing.add(b.twin)
+		if i := b.neededFault(); i >= 0 {
+			chain = append(chain, &link{builder: b, fault: t.All(action.Fault)[i]})
+		}
+	}
+	for _, control := range known.Controls {
+		passing.add(action.Of(control))
+	}
+	var taken []step // if a step needs several faults, it counts for the last of them
+	for i, l := range slices.Backward(chain) {
+		for _, s := range slices.Concat(l.newActions(passing), l.newBranches(passing)) {
+			if !slices.ContainsFunc(taken, s.repeats) {
+				s.Link = linkNumber(chain, i)
+				l.steps, taken = append(l.steps, s), append(taken, s)
+			}
+		}
+		slices.SortStableFunc(l.steps, moreTelling)
+	}
+	return chain
+}
+
+// linkNumber returns what [Event.Link] has for a link. A single fault needs no number.
+func linkNumber(chain []*link, index int) int {
+	if len(chain) == 1 {
+		return 0
+	}
+	return index + 1
+}
+
+// repeats reports whether two steps say the same, as a line of the log does and the branch that writes it.
+func (s step) repeats(other step) bool {
+	mentions := func(a, b step) bool { return b.Place != "" && strings.Contains(a.Place+" "+a.Text+" ", b.Place+" ") }
+	return s.same(other.Event) || (s.At-other.At).Abs() < together && (mentions(s, other) || mentions(other, s))
+}
+
+// moreTelling puts the program before its tests, and rare steps before usual ones. Among the rest, actions come before
+// branches, since they have data.
+func moreTelling(a, b step) int {
+	last := func(isA, isB bool) int {
+		switch {
+		case isA == isB:
+			return 0
+		case isA:
+			return 1
+		}
+		return -1
+	}
+	return cmp.Or(
+		last(inTest(a.Place), inTest(b.Place)), cmp.Compare(a.passing, b.passing),
+		last(a.Kind == Branch, b.Kind == Branch), cmp.Compare(a.At, b.At),
+	)
+}
+
+// newActions returns the first action of each class that the link's twin lacks. Packets that nobody has decoded say too
+// little.
+func (l *link) newActions(passing census) (steps []step) {
+	for _, d := range l.subtract() {
+		isPacket := d.kind == action.Message && d.first.Decoded == nil
+		if !d.isNew() || isPacket || d.kind == action.Process && l.isByFault(d.first) {
+			continue
+		}
+		s := step{l.eventOf(d.own[0][0]), passing.classes[classOf(d.own[0][0], l.End)]}
+		s.Counts = &[2]int{d.total, d.counts[1]}
+		steps = append(steps, s)
+	}
+	return steps
+}
+
+// newBranches does the same for branches.
+func (l *link) newBranches(passing census) (steps []step) {
+	for _, b := range addBranches(nil, l.foldErrors(l.unusual)) {
+		steps = append(steps, step{l.describeBranch(b), passing.places[b.Place]})
+	}
+	return steps
+}
+
+// isLongChain reports whether the last fault has to share the room with the others. In a shorter chain, the sections on
+// differences and branches say what it has changed.
+func (t *builder) isLongChain() bool { return len(t.chain) > 2 }
+
+// chainEvents returns the faults of a chain, each with the steps that it has room for.
+func (d *draft) chainEvents() (events []Event) {
+	if len(d.chain) < 2 {
+		return nil
+	}
+	room := min(max(chainRoom/len(d.chain), 1), linkRoom)
+	for i, l := range d.chain {
+		fault := d.eventOf(l.fault)
+		fault.Link = linkNumber(d.chain, i)
+		events = append(events, fault)
+		if l.builder == d.builder && !d.isLongChain() {
+			continue
+		}
+		for _, s := range l.steps[:min(len(l.steps), room)] {
+			events = append(events, s.Event)
+		}
+	}
+	return events
+}
+
+// numberCounts says of all other counts that they are about the last fault.
+func (t *builder) numberCounts(s *Story) {
+	for _, events := range [][]Event{s.Events, s.Code} {
+		for i := range events {
+			if e := &events[i]; e.Counts != nil && e.Link == 0 && t.chain != nil {
+				e.Link = linkNumber(t.chain, len(t.chain)-1)
+			}
+		}
+	}
+}
