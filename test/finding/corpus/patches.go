@@ -41,7 +41,7 @@ const nearby = 2
 
 // Patched returns the bugs of the services in test/bugs. One module has them all.
 func Patched() (bugs []*Bug, err error) {
-	names, err := filepath.Glob(filepath.Join("internal", "bugs", "services", "*.go"))
+	names, err := filepath.Glob(filepath.Join("test", "bugs", "services", "*.go"))
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-var testdata = filepath.Join("internal", "finding", "corpus", "testdata")
+var testdata = filepath.Join("test", "finding", "corpus", "testdata")
 
 // smallWorlds is how many worlds the bugs of this repository get. They are all cheap.
 const smallWorlds = 1000
