@@ -509,3 +509,29 @@ func TestEachStormHasItsOwnBudget(t *testing.T) {
 		t.Error("nodes of both sets were never down together")
 	}
 }
+
+// A fault may wait for a write, and this node writes only long after the storm.
+func TestFaultThatWaitsForAnEventEndsWithItsStorm(t *testing.T) {
+	const duration = 5 * time.Second
+	waits := false
+	sim.Config{Runs: 30}.Test(t, func(w *sim.World) {
+		n := w.Node("a", func(ctx context.Context, _ *sim.Node) error {
+			time.Sleep(2 * duration)
+			for range 5 {
+				os.WriteFile("state", []byte("new"), 0o600)
+			}
+			<-ctx.Done()
+			return nil
+		})
+		w.Inject(sim.Storm{Kinds: []string{"kill"}, Every: 200 * time.Millisecond, Duration: duration})
+		w.Run(duration + time.Second)
+		before := n.Incarnation()
+		if w.Run(4 * duration); n.Incarnation() != before || !n.Running() {
+			w.Error("the node was killed after the storm")
+		}
+		waits = waits || strings.Contains(strings.Join(sim.Planned(w), "\n"), "write of a")
+	})
+	if !waits {
+		t.Error("no fault has waited for a write")
+	}
+}

@@ -173,7 +173,19 @@ func (g *generator) moment(f *Fault, k *Kind, r *prng.Stream) {
 	victims := f.Victims()
 	if aim && k.Layer == Process && k.Amount.Unit == None && len(victims) > 0 && victims[0][0] != '@' {
 		f.When.Nth, f.When.Event, f.When.Of = nth, event, victims[0]
+		if g.end > 0 { // the event may come only after the storm
+			f.Params = append(f.Params, Param{overBy, g.end.String()})
+		}
 	}
+}
+
+// overBy is the parameter of a fault that is called off unless it can be over by some time. Any kind may have it.
+const overBy = "by"
+
+// isTooLate reports whether a fault that begins now would last beyond that time.
+func (f *Fault) isTooLate(now time.Duration) bool {
+	end, err := time.ParseDuration(f.Param(overBy))
+	return err == nil && now+f.For > end
 }
 
 // moments are the kinds of events at which faults begin.

@@ -168,7 +168,7 @@ func (in *Injector) schedule(f Fault, healed chan struct{}) {
 		moment = in.watch(&f)
 	}
 	in.cluster.Go(key, func() {
-		if in.waitFor(&f, moment, healed) {
+		if in.waitFor(&f, moment, healed) && !f.isTooLate(in.now()) {
 			in.begin(f, nil, key, healed, nil)
 		}
 	})

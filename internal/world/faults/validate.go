@@ -34,7 +34,8 @@ func (f *Fault) Validate() error {
 		if p == thenRequests && !k.Setting {
 			continue
 		}
-		if !slices.Contains(k.Params, p.Key) && !(k.Amount.Unit == Version && p.Key == "to") {
+		isOfAnyKind := p.Key == overBy && !k.Setting
+		if !slices.Contains(k.Params, p.Key) && !isOfAnyKind && !(k.Amount.Unit == Version && p.Key == "to") {
 			return fmt.Errorf("%s has no parameter %q; it has %q", k.Name, p.Key, k.Params)
 		}
 		if err := validateParam(p); err != nil {
@@ -134,7 +135,7 @@ func validateParam(p Param) error {
 		ok = indexOf(fileSystems, p.Value) >= 0
 	case "drive":
 		ok = indexOf(drives, p.Value) >= 0
-	case "period", "sync", "io":
+	case "period", "sync", "io", overBy:
 		d, err := time.ParseDuration(p.Value)
 		ok = err == nil && d > 0
 	case "run":
@@ -152,7 +153,7 @@ var wantParam = map[string]string{
 	"drive": "protected-cache or volatile-cache",
 	"sync":  "sync=5ms", "io": "io=100us", "times": "times=3", "chance": "chance=1/10",
 	"period": "period=100ms", "run": "run=3", "unsynced": "unsynced=lost",
-	"pace": "pace=slow", "servers": "servers=in-turn", "keys": "keys=retiring",
+	"pace": "pace=slow", "servers": "servers=in-turn", "keys": "keys=retiring", overBy: "by=10s",
 }
 
 // validateMoment returns what is wrong with when a fault begins.
