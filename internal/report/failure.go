@@ -29,6 +29,7 @@ const (
 	screenPlan    = 4
 	screenLog     = 10 // a longer log is mostly about other things
 	leastOfPart   = 6  // of a message or a stack, however long the timeline is
+	mostAnnounced = 2  // after a first line that announces them, and before the timeline
 )
 
 // Failure tells what failed and where, what happened, and all else that is known of the failure itself.
@@ -37,6 +38,9 @@ func Failure(o *pool.Outcome, timeline *story.Story, length Length) string {
 	first, rest, _ := strings.Cut(f.Message, "\n")
 	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
 		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")
+	}
+	if strings.HasSuffix(first, ":") && strings.Count(rest, "\n") < mostAnnounced { // such as the states of two replicas
+		first, rest = strings.TrimSuffix(first+"\n"+rest, "\n"), ""
 	}
 	if f.Property != "" {
 		first = f.Property + ": " + first

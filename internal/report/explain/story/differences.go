@@ -176,11 +176,11 @@ func (d *difference) isMissing() bool {
 	return (d.kind == action.Write || d.kind == action.Rename) && d.counts[0] == 0
 }
 
-// differences returns as many as there is room for: the requests that are repeated, the actions that only this run has, those
-// that it lacks, and at last what earlier faults have spoiled in both runs.
+// differences returns as many as there is room for: the requests that are repeated, the actions that only this run has, and
+// those that it lacks.
 func (t *builder) differences() []Event {
 	events, all := t.repeats(), t.subtract()
-	var added, missing, earlier []Event
+	var added, missing []Event
 	for _, d := range all {
 		sameCall := func(o *difference) bool {
 			return o.isNew() && o.kind != action.Error && o.kind != action.Log && o.place == d.place && o.from == d.from
@@ -209,14 +209,12 @@ func (t *builder) differences() []Event {
 				e.Text += ": " + brief(skipped.Field("data"))
 			}
 			missing = append(missing, e)
-		case !d.usual && d.first.At < t.fork && d.first.Kind == action.Write && t.eventOf(d.first).Wrong:
-			earlier = append(earlier, t.eventOf(d.first))
 		}
 	}
 	if t.twin == nil && slices.ContainsFunc(added, func(e Event) bool { return e.Wrong }) { // much is new after a fault
 		added = slices.DeleteFunc(added, func(e Event) bool { return !e.Wrong && (e.Kind == Disk || e.Kind == Request) })
 	}
-	for _, list := range [][]Event{added, fromBothEnds(inOrder(missing), mostMissing), earlier} {
+	for _, list := range [][]Event{added, fromBothEnds(inOrder(missing), mostMissing)} {
 		list = slices.DeleteFunc(inOrder(list), func(e Event) bool { return slices.ContainsFunc(events, e.same) })
 		events = append(events, fromBothEnds(list, maxDifferences-len(events))...)
 	}
