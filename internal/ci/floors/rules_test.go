@@ -159,7 +159,8 @@ var rules = []rule{
 		"explain/database explain/writers explain/datadiff explain/interleave " +
 		"explain/match explain/flow explain/departure",
 		"it tells what was recorded, whoever recorded it"},
-	{"internal/report/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
+	{"internal/report/viewer", "base/outside base/source trace explain/action explain/follow explain/story",
+		"it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults footprint plan search/pool results worker",
 		"it is given a pool"},
@@ -195,7 +196,7 @@ var rules = []rule{
 		"runner/cause runner/options report search/shrink search/trial runner/variations " +
 		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/search/runner/changed", "base/subprocess", "it reads git and Go, and knows no world"},
-	{"internal/report/overview", "base/github base/source plan results", "it shows what it is given"},
+	{"internal/report/overview", "base/github base/source plan results trace viewer", "it shows what it is given"},
 	{"internal/search/runner", "base/... baseline cover kernel machine/withheld " +
 		"faults migrate plan reexec/... runner/... report/overview report search/shrink search/trial " +
 		"samebug search search/pool search/sweep snapshot trace decode/... explain/... results worker",

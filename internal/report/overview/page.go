@@ -6,6 +6,9 @@ import (
 	"html"
 	"io"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/report/viewer"
+	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
 //go:embed page.css
@@ -68,6 +71,18 @@ func (t *Test) WritePage(to io.Writer) error {
 	return err
 }
 
+// IndexFile is the name of the overview's page in its directory.
+const IndexFile = "index.html"
+
+// FindingPage returns the HTML report of the finding with some number, which counts from 1. It links back to the
+// finding's row in the overview, so it has to be written into the same directory.
+func FindingPage(number int, run *trace.Run) viewer.Page {
+	return viewer.Page{
+		Runs:     []viewer.Named{{Name: fmt.Sprintf("Finding %d", number), Run: run}},
+		Overview: fmt.Sprintf("%s#finding-%d", IndexFile, number),
+	}
+}
+
 func (p *page) addRow(r Row, findings []int) {
 	p.add("<tr><td><code>%s</code>", r.Name)
 	if r.Problem != "" {
@@ -100,7 +115,7 @@ func (p *page) addEntry(number int, e Entry) {
 	p.addList(e.Details())
 	p.add(`<td class="short">`)
 	if e.Page != "" {
-		p.add(`<a href="%s">report</a>`, e.Page)
+		p.add(`<a href="%s">Timeline</a> · <a href="%s#screen=events">All events</a>`, e.Page, e.Page)
 	}
 }
 

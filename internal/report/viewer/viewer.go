@@ -5,14 +5,21 @@
 // The runs stand in it as the compressed columns of package trace, in base64, which holds nothing
 // that HTML could take for a tag; the page unpacks them. Its content security policy lets no other
 // script run and nothing be loaded, and the page sets what comes from a run as text only.
+//
+// All screens are drawn from one state, which is the fragment of the address (page/address.js). Keys, clicks and the
+// browser's history only change that state (page/app.js). Events get their words here, from package story, so that
+// they read the same on each screen and in the terminal.
 package viewer
 
 import (
 	"bytes"
+	"cmp"
+	"compress/gzip"
 	"crypto/sha256"
 	"embed"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"io"
@@ -20,6 +27,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/report/explain/action"
 	"github.com/terrella-go/terrella/internal/report/explain/follow"
 	"github.com/terrella-go/terrella/internal/report/explain/story"
 	"github.com/terrella-go/terrella/internal/world/trace"
@@ -30,9 +38,10 @@ var files embed.FS
 
 // modules are the page's scripts, each after those that it imports.
 var modules = []string{
-	"model.js", "layout.js", "causality.js", "query.js", "text.js", "svg.js", "surface.js", "marks.js", "draw.js",
-	"view.js", "diff.js", "panel.js", "rows.js", "interleaving.js", "story.js", "paths.js", "diagram.js",
-	"sequence.js", "requests.js", "opening.js", "keys.js", "app.js",
+	"dom.js", "model.js", "contents.js", "address.js", "layout.js", "causality.js", "text.js", "query.js", "svg.js",
+	"surface.js", "marks.js", "draw.js", "view.js", "diff.js", "panel.js", "table.js", "events.js", "rows.js",
+	"interleaving.js", "chain.js", "paths.js", "diagram.js", "requests.js", "story.js", "sequence.js", "steps.js",
+	"header.js", "keys.js", "app.js",
 }
 
 // A Named is a run with the name under which the page shows it.
@@ -52,6 +61,8 @@ type Page struct {
 	// Both shows two runs side by side from the beginning. Else the first is shown, and the second
 	// a key away.
 	Both bool
+	// Overview is the relative address of the page that lists this one, or is empty.
+	Overview string
 }
 
 // Write writes the page.
@@ -73,25 +84,25 @@ func (p Page) Write(to io.Writer) error {
 		return err
 	}
 	style = append(style, sequence...)
-	told := p.story()
 	page, err := files.ReadFile("page/page.html")
 	if err != nil {
 		return err
 	}
-	policy := fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; img-src data: blob:; base-uri 'none'; form-action 'none'", digest(script), digest(style))
-	title := runs[0].Run.Test
-	if title == "" {
-		title = "Terrella"
+	shown, histories := p.read()
+	summaries, err := json.Marshal(shown)
+	if err != nil {
+		return err
 	}
+	policy := fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; img-src data: blob:; "+
+		"base-uri 'none'; form-action 'none'", digest(script), digest(style))
 	parts := map[string]func(io.Writer) error{
-		"Policy": text(policy),
-		"Title":  text(html.EscapeString(title)),
-		"Both":   text(map[bool]string{true: "1"}[p.Both]),
-		"Story":  text(inBase64(told)),
-		"Style":  text(string(style)),
-		"Script": text(string(script)),
-		"Trail":  func(to io.Writer) error { return writeTrail(to, runs[0], told) },
-		"Runs":   func(to io.Writer) error { return writeRuns(to, runs) },
+		"Policy":   text(policy),
+		"Title":    text(html.EscapeString(cmp.Or(runs[0].Run.Test, "Terrella"))),
+		"Contents": text(base64.StdEncoding.EncodeToString(summaries)),
+		"Style":    text(string(style)),
+		"Script":   text(string(script)),
+		"Index":    func(to io.Writer) error { return writeIndex(to, runs[0].Run) },
+		"Runs":     func(to io.Writer) error { return writeRuns(to, runs, histories) },
 	}
 	for len(page) > 0 {
 		before, rest, found := bytes.Cut(page, []byte("{{."))
@@ -110,23 +121,20 @@ func (p Page) Write(to io.Writer) error {
 	return nil
 }
 
-// story returns what the page opens on: the story of the first run, unless two are compared.
-func (p Page) story() *story.Story {
-	if p.Both && len(p.Runs) > 1 {
-		return nil
+// read returns the contents of the page, and the history of each run.
+func (p Page) read() (c contents, histories []*action.History) {
+	c = contents{Asked: p.Runs[0].Followed, Both: p.Both && len(p.Runs) > 1, Overview: p.Overview}
+	if !c.Both {
+		c.Story = story.Kept(p.Runs[0].Run)
 	}
-	return story.Kept(p.Runs[0].Run)
-}
-
-func inBase64(s *story.Story) string {
-	if s == nil {
-		return ""
+	told := c.Story
+	for _, r := range p.Runs {
+		h := action.Of(r.Run)
+		histories = append(histories, h)
+		c.Runs = append(c.Runs, summarize(r.Name, h, told))
+		told = nil // it is the story of the first run
 	}
-	data, err := json.Marshal(s)
-	if err != nil {
-		panic(err) // it is texts and numbers
-	}
-	return base64.StdEncoding.EncodeToString(data)
+	return c, histories
 }
 
 func text(s string) func(io.Writer) error {
@@ -136,23 +144,35 @@ func text(s string) func(io.Writer) error {
 	}
 }
 
-func writeRuns(to io.Writer, runs []Named) error {
-	for _, r := range runs {
-		if _, err := fmt.Fprintf(to, "<script type=\"application/octet-stream\" data-run=\"%s\">", html.EscapeString(r.Name)); err != nil {
-			return err
-		}
-		enc := base64.NewEncoder(base64.StdEncoding, to)
-		if err := r.Run.Columns(enc); err != nil {
-			return err
-		}
-		if err := enc.Close(); err != nil {
-			return err
-		}
-		if _, err := io.WriteString(to, "</script>\n"); err != nil {
+func writeRuns(to io.Writer, runs []Named, histories []*action.History) error {
+	for i, r := range runs {
+		attribute := fmt.Sprintf(`data-run="%s"`, html.EscapeString(r.Name))
+		if err := writeData(to, attribute, withWords(histories[i]).Columns); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// writeIndex writes the index in which the page finds the path of any value, as JSON that is packed by gzip.
+func writeIndex(to io.Writer, run *trace.Run) error {
+	return writeData(to, `id="carriers"`, func(to io.Writer) error {
+		packed := gzip.NewWriter(to)
+		return errors.Join(json.NewEncoder(packed).Encode(indexOf(run)), packed.Close())
+	})
+}
+
+// writeData writes an element that holds data in base64.
+func writeData(to io.Writer, attribute string, write func(io.Writer) error) error {
+	if _, err := fmt.Fprintf(to, `<script type="application/octet-stream" %s>`, attribute); err != nil {
+		return err
+	}
+	encoder := base64.NewEncoder(base64.StdEncoding, to)
+	if err := errors.Join(write(encoder), encoder.Close()); err != nil {
+		return err
+	}
+	_, err := io.WriteString(to, "</script>\n")
+	return err
 }
 
 // digest names a script or style in a content security policy.

@@ -28,7 +28,7 @@ func BenchmarkPage(b *testing.B) {
 		}
 		p, err = browser.Tab()
 		must(b, err)
-		must(b, p.Go(address+"#all"))
+		must(b, p.Go(address+"#screen=events"))
 		ms, err := Eval[float64](p, `performance.timeOrigin ? window.terrellaDrawn : 0`)
 		must(b, err)
 		ready = append(ready, ms)
@@ -37,13 +37,13 @@ func BenchmarkPage(b *testing.B) {
 	slices.Sort(ready)
 	b.ReportMetric(ready[len(ready)/2], "ms-ready")
 	for _, m := range []struct{ what, script string }{
-		{"all", `terrella.view.showAll(); terrella.view.zoom(1.6)`},
-		{"30000", `terrella.view.focus(500, 30000)`},
-		{"2000", `terrella.view.focus(500, 2000)`},
-		{"200", `terrella.view.focus(500, 200)`},
+		{"all", `terrella.events.view.showAll(); terrella.events.view.zoom(1.6)`},
+		{"30000", `terrella.events.view.focus(500, 30000)`},
+		{"2000", `terrella.events.view.focus(500, 2000)`},
+		{"200", `terrella.events.view.focus(500, 200)`},
 	} {
 		frames, err := Eval[[]float64](p, fmt.Sprintf(`(async () => {
-			%s; const t = [], v = terrella.view;
+			%s; const t = [], v = terrella.events.view;
 			for (let k = 0; k < 120; k++) {
 				v.left += v.span / 40 * (k < 60 ? 1 : -1);
 				await new Promise((ok) => requestAnimationFrame(ok));
@@ -55,10 +55,10 @@ func BenchmarkPage(b *testing.B) {
 		b.ReportMetric(frames[len(frames)/2], "ms-pan-"+m.what)
 	}
 	for _, m := range []struct{ what, script string }{
-		{"pick", `terrella.pick(terrella.view, Math.floor(terrella.view.run.length / 2), true)`},
-		{"search-kind", `terrella.search("kind=drop node=n2", false)`},
-		{"search-word", `terrella.search("cut off", false)`},
-		{"hide", `terrella.setFilter("past")`},
+		{"pick", `terrella.events.select(Math.floor(terrella.events.view.run.length / 2))`},
+		{"search-kind", `terrella.go({ q: "kind=drop node=n2" })`},
+		{"search-word", `terrella.go({ q: "cut off" })`},
+		{"hide", `terrella.events.toggleFilter("past")`},
 	} {
 		ms, err := Eval[float64](p, fmt.Sprintf(`(() => { const a = performance.now(); %s; return performance.now() - a; })()`, m.script))
 		must(b, err)

@@ -234,7 +234,7 @@ func (p *Page) Heap() (float64, error) {
 type State struct {
 	Ready                                         bool
 	Runs, Events, Selected, Hits, Shown           int
-	Filter, Axis, Query, QueryError, Dark, Adress string
+	Screen, Filter, Axis, Query, QueryError, Dark string
 	Table                                         bool
 	Rows                                          []string
 	Drawn                                         struct {
@@ -246,9 +246,25 @@ type State struct {
 	Path, Only                         []int
 }
 
-// State returns what the page says that it shows.
+// eventsState describes the screen of all events.
+const eventsState = `(() => {
+	const { state, found, events: { view, views } } = terrella, { run, layout, cone, selected } = view;
+	const count = (wanted) => run.lane.reduce((n, lane, i) => n + Number(i !== selected && wanted(lane, i)), 0);
+	return JSON.stringify({
+		ready: true, screen: state.screen, table: state.screen === "table", filter: state.only, axis: state.axis,
+		query: state.q, queryError: found.error, hits: view.hits.length, runs: views.length, events: run.length,
+		selected: selected < 0 ? -1 : run.first + selected,
+		shown: layout.shown?.reduce((a, b) => a + b, 0) ?? run.length,
+		rows: layout.rows.map((r) => r.name), drawn: view.drawn, left: view.left, span: view.span, scale: view.scale,
+		past: cone ? count((lane, i) => i <= cone.past[lane]) : 0,
+		future: cone ? count((lane, i) => i >= cone.future[lane]) : 0,
+		path: view.path.map((i) => run.first + i), divergence: view.divergence, only: views.map((v) => v.only.length),
+		suspects: view.suspects.size, dark: getComputedStyle(document.body).backgroundColor,
+	}); })()`
+
+// State returns what the page shows among all events. It has to have shown them.
 func (p *Page) State() (*State, error) {
-	text, err := Eval[string](p, `JSON.stringify(terrella.state())`)
+	text, err := Eval[string](p, eventsState)
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,8 @@ func TestCausality(t *testing.T) {
 		for range 25 {
 			n := choose.Uint64N(uint64(len(r.Events) - 1))
 			past, future := naive(r, n)
-			got := eval[map[string][]uint64](t, p, fmt.Sprintf(`(() => { terrella.pick(terrella.view, %d, false); const v = terrella.view, out = { past: [], future: [] };
+			got := eval[map[string][]uint64](t, p, fmt.Sprintf(`(() => {
+				terrella.events.select(%d); const v = terrella.events.view, out = { past: [], future: [] };
 				for (let i = 0; i < v.run.length; i++) { if (i === v.selected) continue;
 					if (i <= v.cone.past[v.run.lane[i]]) out.past.push(i); if (i >= v.cone.future[v.run.lane[i]]) out.future.push(i); }
 				return out; })()`, n))
@@ -92,7 +93,7 @@ func TestFollow(t *testing.T) {
 	r := recorded(t, "register")
 	call := first(r, ofKind(trace.Call))
 	back := first(r, func(e *trace.Event) bool { return e.Kind == trace.Return && e.Cause == call.Number })
-	p := open(t, fmt.Sprintf("#e=%d", call.Number), r)
+	p := open(t, fmt.Sprintf("#screen=events&e=%d", call.Number), r)
 	s := p.keys(t, "r")
 	if s.Filter != "request" || s.Shown < 10 || s.Shown >= len(r.Events)/2 {
 		t.Errorf("following shows %d of %d events", s.Shown, len(r.Events))
@@ -162,7 +163,8 @@ func TestKeyboardAlone(t *testing.T) {
 		t.Error("escape leaves the help open")
 	}
 	// Everything that can be pressed is reached by the tab key, and shows that it is.
-	want := eval[int](t, p, `[...document.querySelectorAll("button,input,canvas[tabindex],[tabindex='0']")].filter((e) => e.getClientRects().length && !e.closest("dialog")).length`)
+	want := eval[int](t, p, `[...document.querySelectorAll("button,input,canvas[tabindex],[tabindex='0']")].
+		filter((e) => e.checkVisibility() && !e.closest("dialog")).length`)
 	eval[any](t, p, `(document.activeElement.blur(), document.body.focus(), window.seen = new Set(), null)`)
 	for range want + 5 {
 		must(t, p.press(kb.Tab))
@@ -182,7 +184,8 @@ func TestAxes(t *testing.T) {
 		"warp":  `pos[i] - pos[i-1] >= 1`,
 		"time":  `Math.abs((pos[i] - pos[i-1]) * (run.at[run.length-1] - run.at[0]) / run.length - (run.at[i] - run.at[i-1])) < 2000`,
 	} {
-		if n := eval[int](t, p, fmt.Sprintf(`(() => { terrella.setAxis(%q); const { run } = terrella.view, { pos } = terrella.view.layout; let n = 0;
+		if n := eval[int](t, p, fmt.Sprintf(`(() => { terrella.go({ axis: %q });
+			const { run } = terrella.events.view, { pos } = terrella.events.view.layout; let n = 0;
 			for (let i = 1; i < run.length; i++) if (!(%s)) n++; return n; })()`, axis, rule)); n != 0 {
 			t.Errorf("on the axis %s %d events stand where they should not", axis, n)
 		}
@@ -192,7 +195,8 @@ func TestAxes(t *testing.T) {
 func TestDarkAndForcedColours(t *testing.T) {
 	p := open(t, "", recorded(t, "register"))
 	light := func() float64 {
-		return eval[float64](t, p, `(() => { terrella.view.drawNow(); const c = terrella.view.canvas, probe = new OffscreenCanvas(1, 1).getContext("2d");
+		return eval[float64](t, p, `(() => { terrella.events.view.drawNow();
+			const c = terrella.events.view.canvas, probe = new OffscreenCanvas(1, 1).getContext("2d");
 			probe.drawImage(c, 4, c.height - 4, 1, 1, 0, 0, 1, 1); const d = probe.getImageData(0, 0, 1, 1).data; return d[0] + d[1] + d[2]; })()`)
 	}
 	if v := light(); v < 600 {
@@ -206,7 +210,8 @@ func TestDarkAndForcedColours(t *testing.T) {
 		t.Errorf("the page is %s", s.Dark)
 	}
 	must(t, p.Media(map[string]string{"prefers-color-scheme": "light", "forced-colors": "active"}))
-	if got := eval[string](t, p, `terrella.theme.past + " " + terrella.theme.ink`); got != "Highlight CanvasText" {
+	got := eval[string](t, p, `terrella.events.theme.past + " " + terrella.events.theme.ink`)
+	if got != "Highlight CanvasText" {
 		t.Errorf("with forced colours the theme is %s", got)
 	}
 	must(t, p.Media(map[string]string{"prefers-reduced-motion": "reduce"}))
@@ -231,10 +236,10 @@ func TestHostilePayloads(t *testing.T) {
 	r := l.Run(trace.Meta{Test: hostile[0], Seed: hostile[1], Again: hostile[2], Failure: hostile[0] + ": " + hostile[1], Story: hostile[1]})
 	p := open(t, "", r)
 	for i := range r.Events {
-		eval[any](t, p, fmt.Sprintf(`(terrella.pick(terrella.view, %d, true), terrella.hover(terrella.view, %[1]d, 9, 9), null)`, i))
+		eval[any](t, p, fmt.Sprintf(`(terrella.events.select(%d),
+			terrella.events.hover(terrella.events.view, %[1]d, 9, 9), null)`, i))
 		must(t, p.Settle())
 	}
-	p.keys(t, "t")
 	p.keys(t, "t")
 	if got := eval[any](t, p, `window.pwned ?? null`); got != nil {
 		t.Errorf("payload %v was run", got)
@@ -246,7 +251,8 @@ func TestHostilePayloads(t *testing.T) {
 	if got := eval[string](t, p, `document.querySelector("#table").textContent`); !strings.Contains(got, hostile[0]) || !strings.Contains(got, hostile[1]) {
 		t.Error("the table does not show the payloads as text")
 	}
-	svg := eval[string](t, p, `(terrella.view.showAll(), terrella.svg())`)
+	p.keys(t, "t")
+	svg := eval[string](t, p, `(terrella.events.view.showAll(), terrella.events.svg())`)
 	if err := wellFormed(svg); err != nil {
 		t.Errorf("the SVG is no XML: %v", err)
 	}
@@ -269,11 +275,11 @@ func wellFormed(text string) error {
 func TestExports(t *testing.T) {
 	r := recorded(t, "register")
 	p := open(t, "", r)
-	svg := eval[string](t, p, `terrella.svg()`)
+	svg := eval[string](t, p, `terrella.events.svg()`)
 	if err := wellFormed(svg); err != nil || strings.Count(svg, "<path") < 20 || !strings.Contains(svg, "client1") {
 		t.Errorf("the SVG has %d paths: %v", strings.Count(svg, "<path"), err)
 	}
-	if n := eval[int](t, p, `new Promise((ok) => terrella.view.canvas.toBlob((b) => ok(b.size)))`); n < 10000 {
+	if n := eval[int](t, p, `new Promise((ok) => terrella.events.view.canvas.toBlob((b) => ok(b.size)))`); n < 10000 {
 		t.Errorf("the PNG has %d bytes", n)
 	}
 }
@@ -290,7 +296,7 @@ func TestLongNames(t *testing.T) {
 		Name, Label string
 		Y, H        float64
 	}
-	rows := eval[[]row](t, p, `terrella.view.layout.rows`)
+	rows := eval[[]row](t, p, `terrella.events.view.layout.rows`)
 	seen := make(map[string]bool)
 	for _, r := range rows {
 		if seen[r.Label] || utf8.RuneCountInString(r.Label) > 15 || len(r.Name) <= 15 && r.Label != r.Name {
@@ -298,8 +304,9 @@ func TestLongNames(t *testing.T) {
 		}
 		seen[r.Label] = true
 		tip := eval[string](t, p, fmt.Sprintf(`(() => {
-			const c = terrella.view.canvas, box = c.getBoundingClientRect();
-			c.dispatchEvent(new PointerEvent("pointermove", { clientX: box.left + 20, clientY: box.top + 24 - terrella.view.scrollTop + %g }));
+			const c = terrella.events.view.canvas, box = c.getBoundingClientRect();
+			c.dispatchEvent(new PointerEvent("pointermove",
+				{ clientX: box.left + 20, clientY: box.top + 24 - terrella.events.view.scrollTop + %g }));
 			const tip = document.getElementById("tip");
 			return tip.hidden ? "" : tip.textContent; })()`, r.Y+r.H/2))
 		if want := map[bool]string{true: r.Name}[r.Label != r.Name]; tip != want {
@@ -364,6 +371,10 @@ func TestAccessible(t *testing.T) {
 	p.keys(t, "?")
 	check("help")
 	p.keys(t, kb.Escape)
+	p.keys(t, "m")
+	check("timeline")
+	p.follow(t, "1")
+	check("value")
 	// A planted flaw is noticed.
 	eval[any](t, p, `(document.getElementById("query").removeAttribute("aria-label"), document.getElementById("query").removeAttribute("placeholder"), null)`)
 	if got := eval[string](t, p, `axe.run(document).then((r) => r.violations.map((v) => v.id).join())`); !strings.Contains(got, "label") {

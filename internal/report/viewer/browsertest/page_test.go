@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/report/explain/story"
 	"github.com/terrella-go/terrella/internal/report/viewer"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
@@ -30,8 +31,9 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// recorded returns a run that was recorded of an example: hashiraft, deposed or register, each with
-// its planted bug.
+// recorded returns a run that was recorded of an example with its planted bug. Earlier releases have written hashiraft,
+// deposed and register. The run demo is the README's, leaders is TestStore of examples/hashiraft, and race is the
+// tutorial's race without most of its healing.
 func recorded(t *testing.T, name string) *trace.Run {
 	t.Helper()
 	f, err := os.Open(filepath.Join("testdata", name+".trace"))
@@ -58,7 +60,7 @@ func open(t *testing.T, hash string, runs ...*trace.Run) *Page {
 		t.Fatal(err)
 	}
 	if hash == "" {
-		hash = "#all" // not the story; see story_test.go
+		hash = "#screen=events" // not the story; see story_test.go
 	}
 	p, err := browser.Open(address + hash)
 	if err != nil {
@@ -106,15 +108,16 @@ func (p *Page) keys(t *testing.T, keys string) *State {
 func (p *Page) near(t *testing.T, x, y, r float64, colour string) int {
 	t.Helper()
 	return eval[int](t, p, fmt.Sprintf(`(() => {
-		const c = terrella.view.canvas, box = c.getBoundingClientRect(), d = devicePixelRatio || 1, r = %[3]g, size = Math.round(2 * r * d);
+		const c = terrella.events.view.canvas, box = c.getBoundingClientRect(), d = devicePixelRatio || 1;
+		const r = %[3]g, size = Math.round(2 * r * d);
 		const probe = new OffscreenCanvas(size, size).getContext("2d", { willReadFrequently: true });
-		probe.fillStyle = terrella.theme[%[4]q]; probe.fillRect(0, 0, 1, 1);
+		probe.fillStyle = terrella.events.theme[%[4]q]; probe.fillRect(0, 0, 1, 1);
 		const want = probe.getImageData(0, 0, 1, 1).data;
 		probe.drawImage(c, (%[1]g - box.left - r) * d, (%[2]g - box.top - r) * d, size, size, 0, 0, size, size);
 		const got = probe.getImageData(0, 0, size, size).data;
 		// Thin lines are nowhere of their full colour in some browsers: what counts is how much of
 		// it there is.
-		probe.fillStyle = terrella.theme.bg; probe.fillRect(0, 0, 1, 1);
+		probe.fillStyle = terrella.events.theme.bg; probe.fillRect(0, 0, 1, 1);
 		const paper = probe.getImageData(0, 0, 1, 1).data, way = [0, 1, 2].map(i => want[i] - paper[i]);
 		let n = 0;
 		for (let k = 0; k < got.length; k += 4) {
@@ -129,7 +132,11 @@ type point struct{ X, Y float64 }
 
 func (p *Page) place(t *testing.T, e *trace.Event) point {
 	t.Helper()
-	v := eval[map[string]float64](t, p, fmt.Sprintf(`terrella.place(%d)`, e.Number))
+	v := eval[map[string]float64](t, p, fmt.Sprintf(`(() => {
+		const { view } = terrella.events, box = view.canvas.getBoundingClientRect(),
+			painter = terrella.events.painter();
+		const i = %d - view.run.first;
+		return { x: box.left + painter.x(i), y: box.top + painter.y(i) }; })()`, e.Number))
 	return point{v["x"], v["y"]}
 }
 
@@ -158,8 +165,8 @@ func TestOpensAtTheFailure(t *testing.T) {
 			t.Errorf("%s: event %d of %d is picked; want the failure, %d of %d", name, s.Selected, s.Events, failed.Number, len(r.Events))
 		}
 		head, _, _ := strings.Cut(r.Failure, "\n")
-		if got := eval[string](t, p, `document.querySelector("h1").textContent`); !strings.Contains(strings.ReplaceAll(got, "✕ Failed", ""), head) {
-			t.Errorf("%s: the heading is %q; want %q in it", name, got, head)
+		if got := p.textOf(t, "h1"); got != strings.TrimSuffix(head, ":") {
+			t.Errorf("%s: the heading is %q; want %q", name, got, head)
 		}
 		// From the failure back, each step leads to a cause, or to something earlier on the same node.
 		if len(s.Path) < 3 || s.Path[0] != int(failed.Number) {
@@ -190,10 +197,10 @@ func TestOperations(t *testing.T) {
 	if s := p.state(t); s.Suspects != 2 {
 		t.Errorf("%d operations are marked; want 2", s.Suspects)
 	}
-	if n := eval[int](t, p, `terrella.view.points.size`); n == 0 {
+	if n := eval[int](t, p, `terrella.events.view.points.size`); n == 0 {
 		t.Error("no linearization point is drawn")
 	}
-	if n := eval[int](t, p, `terrella.view.layout.spans.op.filter((s) => s.open).length`); n == 0 {
+	if n := eval[int](t, p, `terrella.events.view.layout.spans.op.filter((s) => s.open).length`); n == 0 {
 		t.Error("no operation of unknown outcome has an open end")
 	}
 }
@@ -202,7 +209,7 @@ func TestOperations(t *testing.T) {
 func TestMessages(t *testing.T) {
 	r := recorded(t, "hashiraft")
 	p := open(t, "", r)
-	eval[any](t, p, `(terrella.view.showAll(), null)`)
+	eval[any](t, p, `(terrella.events.view.showAll(), null)`)
 	must(t, p.Settle())
 	s := p.state(t)
 	drops, delivered := 0, 0
@@ -219,15 +226,17 @@ func TestMessages(t *testing.T) {
 	}
 	// A lost one: the reason is on the picture and in the panel.
 	lost := first(r, func(e *trace.Event) bool { return e.Kind == trace.Drop && r.At(e.Cause).Kind == trace.FaultBegin })
-	eval[any](t, p, fmt.Sprintf(`(terrella.pick(terrella.view, %d, false), terrella.view.focus(%[1]d, 40), null)`, lost.Number))
+	eval[any](t, p, fmt.Sprintf(`(terrella.events.select(%d), terrella.events.view.focus(%[1]d, 40), null)`,
+		lost.Number))
 	must(t, p.Settle())
-	if got := eval[string](t, p, `terrella.svg()`); !strings.Contains(got, ">cut off<") {
+	if got := eval[string](t, p, `terrella.events.svg()`); !strings.Contains(got, ">cut off<") {
 		t.Error("the reason of a loss is not on the picture")
 	}
 	if got := eval[string](t, p, `document.querySelector("aside").textContent`); !strings.Contains(got, "cut off") || !strings.Contains(got, "this fault lost it") {
 		t.Errorf("the panel does not tell why it was lost: %s", got)
 	}
-	cross := eval[[]float64](t, p, fmt.Sprintf(`(() => { const v = terrella.view, P = terrella.painter(), m = v.layout.endOf[%d], box = v.canvas.getBoundingClientRect();
+	cross := eval[[]float64](t, p, fmt.Sprintf(`(() => { const v = terrella.events.view, P = terrella.events.painter(),
+		m = v.layout.endOf[%d], box = v.canvas.getBoundingClientRect();
 		const s = P.stub(%[1]d, m); return [s[2] + box.left, s[3] + box.top]; })()`, lost.Number))
 	if n := p.near(t, cross[0], cross[1], 5, "loss"); n < 8 {
 		t.Errorf("%d pixels of the cross are drawn", n)
@@ -282,7 +291,8 @@ func TestSearch(t *testing.T) {
 		}
 	}
 	for query, want := range map[string]string{`t>soon`: "no time", `step~3`: "is a number", `node>b`: "is a text", `"open`: "cannot read"} {
-		s := eval[string](t, p, fmt.Sprintf(`(terrella.search(%q, false), document.getElementById("hits").textContent)`, query))
+		s := eval[string](t, p, fmt.Sprintf(`(terrella.go({ q: %q }), document.getElementById("hits").textContent)`,
+			query))
 		if !strings.Contains(s, want) {
 			t.Errorf("%s: the page says %q; want %q", query, s, want)
 		}
@@ -292,7 +302,7 @@ func TestSearch(t *testing.T) {
 func TestStepping(t *testing.T) {
 	r := recorded(t, "hashiraft")
 	crash := first(r, ofKind(trace.Crash))
-	p := open(t, fmt.Sprintf("#e=%d", crash.Number), r)
+	p := open(t, fmt.Sprintf("#screen=events&e=%d", crash.Number), r)
 	at := int(crash.Number)
 	next := func(from, by int, want func(*trace.Event) bool) int {
 		for n := from + by; n >= 0 && n < len(r.Events); n += by {
@@ -307,11 +317,18 @@ func TestStepping(t *testing.T) {
 	trouble := func(e *trace.Event) bool {
 		return slices.Contains([]trace.Kind{trace.Crash, trace.Restart, trace.Pause, trace.Resume, trace.Lost, trace.Drop, trace.FaultBegin, trace.FaultEnd}, e.Kind)
 	}
+	told := story.Kept(r).Events
+	wrong := func(e *trace.Event) bool {
+		return slices.ContainsFunc(told, func(s story.Event) bool { return s.Wrong && s.First == e.Number })
+	}
 	for _, step := range []struct {
 		key  string
 		by   int
 		want func(*trace.Event) bool
-	}{{"j", 1, each}, {"j", 1, each}, {"k", -1, each}, {"J", 1, lane}, {"J", 1, lane}, {"K", -1, lane}, {"f", 1, trouble}, {"f", 1, trouble}, {"F", -1, trouble}, {"v", 1, ofKind(trace.PropertyFail)}} {
+	}{
+		{"j", 1, each}, {"j", 1, each}, {"k", -1, each}, {"J", 1, lane}, {"J", 1, lane}, {"K", -1, lane},
+		{"f", 1, trouble}, {"f", 1, trouble}, {"F", -1, trouble}, {"v", 1, wrong},
+	} {
 		at = next(at, step.by, step.want)
 		if s := p.keys(t, step.key); s.Selected != at {
 			t.Errorf("%s goes to %d; want %d", step.key, s.Selected, at)
@@ -320,7 +337,7 @@ func TestStepping(t *testing.T) {
 	}
 	// From a delivery to its send, and back.
 	deliver := first(r, ofKind(trace.Deliver))
-	eval[any](t, p, fmt.Sprintf(`(terrella.pick(terrella.view, %d, true), null)`, deliver.Number))
+	eval[any](t, p, fmt.Sprintf(`(terrella.events.select(%d), null)`, deliver.Number))
 	if s := p.keys(t, "c"); s.Selected != int(deliver.Cause) {
 		t.Errorf("c goes to %d; want %d", s.Selected, deliver.Cause)
 	}
@@ -334,7 +351,7 @@ func TestPicking(t *testing.T) {
 	p := open(t, "", r)
 	for _, k := range []trace.Kind{trace.Crash, trace.Deliver, trace.Call} {
 		e := first(r, ofKind(k))
-		eval[any](t, p, fmt.Sprintf(`(terrella.view.focus(%d, 12), null)`, e.Number))
+		eval[any](t, p, fmt.Sprintf(`(terrella.events.view.focus(%d, 12), null)`, e.Number))
 		must(t, p.Settle())
 		at := p.place(t, e)
 		must(t, p.Click(at.X, at.Y))
@@ -352,7 +369,7 @@ func TestDeepLinks(t *testing.T) {
 		t.Skip("long: it draws the page many times")
 	}
 	r := recorded(t, "hashiraft")
-	p := open(t, "#e=300&q=kind%3Dcrash&axis=event&sel=past", r)
+	p := open(t, "#screen=events&e=300&q=kind%3Dcrash&axis=event&only=past", r)
 	s := p.state(t)
 	if s.Selected != 300 || s.Hits == 0 || s.Axis != "event" || s.Filter != "past" || s.Shown >= len(r.Events) {
 		t.Errorf("the address shows %+v", s)
@@ -365,8 +382,11 @@ func TestDeepLinks(t *testing.T) {
 	if again.Selected != s.Selected || again.Filter != s.Filter || again.Query != s.Query || again.Shown != s.Shown || again.Axis != s.Axis {
 		t.Errorf("%s shows\n%+v; want\n%+v", address, again, s)
 	}
-	for _, bad := range []string{"#e=99999999", "#e=x", "#sel=nonsense", "#x=9-1", "#run=2", "#q=%22", "#%"} {
-		if s := open(t, bad, r).state(t); !s.Ready || s.Events != len(r.Events) {
+	for _, bad := range []string{
+		"e=99999999", "e=x", "only=nonsense", "only=past&of=99999999", "x=9,1", "x=soon",
+		"run=2", "both=true", "q=%22", "%",
+	} {
+		if s := open(t, "#screen=events&"+bad, r).state(t); !s.Ready || s.Events != len(r.Events) {
 			t.Errorf("%s: the page is %+v", bad, s)
 		}
 	}
@@ -402,15 +422,16 @@ func TestSideBySide(t *testing.T) {
 		t.Errorf("the page says %q", got)
 	}
 	// What is picked in one is picked in the other.
-	eval[any](t, p, `(terrella.pick(terrella.views[0], 150, true), null)`)
-	if got := eval[int](t, p, `terrella.views[1].selected`); got != 149 {
+	eval[any](t, p, `(terrella.events.select(150), null)`)
+	if got := eval[int](t, p, `terrella.events.views[1].selected`); got != 149 {
 		t.Errorf("event 150 of the first goes with %d of the second; want 149", got)
 	}
-	if p.keys(t, "b"); eval[bool](t, p, `terrella.both`) || eval[int](t, p, `document.querySelectorAll(".pane:not([hidden])").length`) != 1 {
+	if p.keys(t, "b"); eval[bool](t, p, `terrella.state.both`) ||
+		eval[int](t, p, `document.querySelectorAll(".pane:not([hidden])").length`) != 1 {
 		t.Error("b does not leave one run alone")
 	}
 	p.keys(t, "o")
-	if got := eval[int](t, p, `terrella.views.indexOf(terrella.view)`); got != 1 {
+	if got := eval[int](t, p, `terrella.events.views.indexOf(terrella.events.view)`); got != 1 {
 		t.Error("o does not go to the other run")
 	}
 }

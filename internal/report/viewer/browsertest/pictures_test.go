@@ -31,10 +31,10 @@ var illustrated = []struct {
 	pictures           []picture
 }{
 	{"register", "REGISTER_BUG", "TestRegister", []picture{
-		{"register.png", "", "#told", 1400, 760},
-		{"events.png", "#all", "#head, nav, #panel", 1400, 760},
+		{"register.png", "", "#head, nav, #told", 1400, 620},
+		{"events.png", "#screen=events", "#head, nav, #panel", 1400, 760},
 	}},
-	{"outbox", "OUTBOX_BUG", "TestOutbox", []picture{{"lost.png", "", "#followed", 1100, 400}}},
+	{"outbox", "OUTBOX_BUG", "TestOutbox", []picture{{"lost.png", "", "#head, nav, #told", 1100, 440}}},
 }
 
 // Each picture carries the text that it shows, so it can't go stale unnoticed: this test runs the example again,
@@ -55,6 +55,15 @@ func TestPictures(t *testing.T) {
 			known = append(known, p.name)
 		}
 	}
+	// The search for this failure takes minutes, so its picture is made from a stored run.
+	cluster := picture{"cluster.png", "#screen=events", "#head, nav, #panel", 1400, 760}
+	known = append(known, cluster.name)
+	t.Run("hashiraft", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("long: the README's picture has been compared")
+		}
+		cluster.check(t, reportOf(t, recorded(t, "leaders")))
+	})
 	files, err := os.ReadDir(filepath.Join(root, "docs", "pictures"))
 	if err != nil {
 		t.Fatal(err)

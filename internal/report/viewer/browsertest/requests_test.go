@@ -35,7 +35,8 @@ func TestRequestsAreDrawnInOrder(t *testing.T) {
 	p, err := browser.Open(address)
 	must(t, err)
 	defer p.Close()
-	labels := eval[[]string](t, p, `[...document.querySelectorAll("#told .label")].map((label) => label.textContent)`)
+	labels := eval[[]string](t, p, `[...document.querySelectorAll("#told .step:not(.fault) .label")].
+		map((label) => label.textContent)`)
 	for i, want := range []string{
 		"POST first", "POST second", long + " → " + markup, "201 early", "201 late", "the test fails",
 	} {
@@ -49,7 +50,10 @@ func TestRequestsAreDrawnInOrder(t *testing.T) {
 			t.Errorf("at a width of %d, these labels overlap: %q", size[0], found)
 		}
 	}
-	if p.textOf(t, "#told h1") != told.Lead || eval[int](t, p, `document.images.length`) > 0 || p.Problems() != "" {
+	if p.textOf(t, "h1") != told.Headline || p.textOf(t, ".headline p") != told.Lead {
+		t.Errorf("the header does not say first what went wrong, and then what clients saw:\n%s", p.textOf(t, "header"))
+	}
+	if eval[int](t, p, `document.images.length`) > 0 || p.Problems() != "" {
 		t.Errorf("the page is\n%s\n%s", p.textOf(t, "#told"), p.Problems())
 	}
 }

@@ -3,6 +3,7 @@ package browsertest
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -52,13 +53,12 @@ func (p *Page) clickOn(t *testing.T, selector string) {
 	must(t, p.Click(at[0], at[1]))
 }
 
-// search types a value into the box, and waits for its trail.
-func (p *Page) search(t *testing.T, value string) {
+// follow types a value into the box, and waits for its trail.
+func (p *Page) follow(t *testing.T, value string) {
 	t.Helper()
-	must(t, p.Keys("/"))
-	eval[bool](t, p, `(document.activeElement.select(), true)`) // the driver types the slash in any case
+	p.clickOn(t, "button[data-screen=value]")
 	must(t, p.Keys(value+"\r"))
-	eval[bool](t, p, `terrellaTrail.index.then(() => true)`)
+	eval[bool](t, p, `Promise.resolve(terrella.followed.loading).then(() => true)`)
 	must(t, p.Settle())
 }
 
@@ -81,12 +81,13 @@ func TestPageOpensOnTheTrail(t *testing.T) {
 		run, err := readExample(name)
 		must(t, err)
 		want := story.Kept(run).Followed
+		steps := slices.DeleteFunc(want.Steps, func(s follow.Step) bool { return s.Kind == follow.Fault })
 		p := openTrail(t, viewer.Named{Name: name, Run: run})
-		if got := p.textOf(t, "#followed .summary"); got != want.Summary {
+		if got := p.textOf(t, "#told .summary"); got != want.Summary {
 			t.Errorf("%s: the page says %q; want %q", name, got, want.Summary)
 		}
-		if n := eval[int](t, p, `document.querySelectorAll("#followed .step").length`); n != len(want.Steps) {
-			t.Errorf("%s: %d steps; want %d", name, n, len(want.Steps))
+		if n := eval[int](t, p, `document.querySelectorAll("#told .step:not(.fault)").length`); n != len(steps) {
+			t.Errorf("%s: %d steps besides faults; want %d", name, n, len(steps))
 		}
 		if found := eval[[]string](t, p, overlaps); len(found) > 0 {
 			t.Errorf("%s: these labels overlap: %q", name, found)
@@ -125,24 +126,24 @@ func TestClickAndSearch(t *testing.T) {
 			}
 		}
 	}
-	has("#followed .detail", "shop → billing", "main.go:105")
-	p.clickOn(t, "#followed .step.message")
-	has("#followed .detail", "client1 → shop", "/orders/13", "user-agent", "main.go:105")
+	has("#told .detail", "shop → billing", "main.go:105")
+	p.clickOn(t, "#told .step.message")
+	has("#told .detail", "client1 → shop", "/orders/13", "user-agent", "main.go:105")
 
-	p.search(t, "order 1")
+	p.follow(t, "order 1")
 	has("#followed .diagram", "POST /orders/1 ", "POST /invoices/1 ")
 	if text := p.textOf(t, "#followed .diagram"); strings.Contains(text, "/orders/13") {
 		t.Errorf("order 13 is taken for order 1:\n%s", text)
 	}
-	p.search(t, "order 13")
+	p.follow(t, "order 13")
 	has("#followed .summary", "last seen on shop")
 
-	must(t, p.Keys("m"))
+	must(t, p.Keys("mm")) // by way of the timeline
 	if s := p.state(t); s.Events != len(run.Events) || p.textOf(t, "#followed") != "" {
 		t.Errorf("the key m does not show all events: %+v", s)
 	}
 	must(t, p.Keys("m"))
-	has("#followed .summary", "last seen on shop")
+	has("#told .summary", "last seen on shop")
 }
 
 // A run whose failure names no value opens on its story, and the box is a click away.
@@ -150,8 +151,7 @@ func TestFromTheStoryToAValue(t *testing.T) {
 	run, err := readExample("lostupdate")
 	must(t, err)
 	p := openTrail(t, viewer.Named{Name: "lostupdate", Run: run})
-	p.clickOn(t, "#told .foot button:last-child")
-	p.search(t, "ann")
+	p.follow(t, "ann")
 	if text := p.textOf(t, "#followed .diagram"); !strings.Contains(text, "UPDATE wallets") {
 		t.Errorf("the path of ann is %q", text)
 	}
@@ -163,7 +163,7 @@ func TestTrailsStayText(t *testing.T) {
 		{Kind: trace.LogLine, Node: markup, Subject: "order-1 " + markup, Place: markup, Cause: trace.None},
 	}}
 	p := openTrail(t, viewer.Named{Name: "run", Run: run, Followed: follow.Value(run, "order-1")})
-	p.search(t, markup)
+	p.follow(t, markup)
 	if !strings.Contains(p.textOf(t, "#followed .detail"), markup) || eval[int](t, p, `document.images.length`) > 0 {
 		t.Errorf("the text is not shown as it is: %q", p.textOf(t, "#followed"))
 	}

@@ -1,555 +1,221 @@
-// The page: its parts, what is picked and searched, and the address that says so.
+// The page as one program. Keys, clicks and the browser's history change its state, and all screens are drawn from it.
 
-import { NONE, formatCount, formatTime, unpackRun } from "./model.js";
-import { coneOf, effectOf, findingsOf, inFuture, inPast, requestOf, whyPath } from "./causality.js";
-import { compareRuns } from "./diff.js";
-import { Painter } from "./draw.js";
-import { readTheme } from "./surface.js";
-import { keyTable, onKey } from "./keys.js";
-import { el, fillPanel, fillTable } from "./panel.js";
-import { openPage } from "./opening.js";
+import { byId } from "./dom.js";
+import { NONE, formatCount, lowerBound, unpackRun } from "./model.js";
+import { readContents } from "./contents.js";
+import { defaultState, formatAddress, isDiagram, isNavigation, parseAddress, possibleState } from "./address.js";
 import { searchRun } from "./query.js";
-import { SVGContext } from "./svg.js";
-import { describe, short, who } from "./text.js";
-import { View } from "./view.js";
+import { EventsScreen } from "./events.js";
+import { TimelineScreen, ValueScreen } from "./steps.js";
+import { showHeader } from "./header.js";
+import { listKeys, onKey } from "./keys.js";
 
-/** @typedef {"all"|"related"|"past"|"request"|"hits"} Filter */
+/** @typedef {import("./address.js").State} State @typedef {import("./model.js").Run} Run */
 
-/** @param {string} id */
-function byId(id) { return /** @type {HTMLElement} */ (document.getElementById(id)); }
+/** Browsers refuse to write the address more than about twenty times in a second. This is in milliseconds. */
+const addressDelay = 60, typingDelay = 250;
 
 export class App {
-  /** @param {{name: string, run: import("./model.js").Run}[]} runs */
-  constructor(runs) {
-    this.runs = runs;
-    /** @type {Filter} */
-    this.filter = "all";
-    /** @type {import("./layout.js").Axis} */
-    this.axis = "warp";
-    this.query = "";
-    this.queryError = "";
-    this.wholePath = false;
-    this.table = false;
-    /** @type {[import("./causality.js").Cone, import("./causality.js").Cone]|null} */
-    this.request = null;
-    this.theme = readTheme();
-    this.views = runs.map((r) => this.makeView(r));
-    this.view = this.views[0];
-    if (runs.length === 2) this.compare();
-    this.both = document.body.dataset.both === "1";
-    this.showPanes();
-    this.controls();
-    for (const v of this.views) this.first(v);
-    this.view = this.views[0];
-    this.fromAddress();
-    window.addEventListener("hashchange", () => this.fromAddress());
+  /** @param {import("./contents.js").Contents} contents */
+  constructor(contents) {
+    this.contents = contents;
+    this.defaults = defaultState(contents);
+    this.state = possibleState(parseAddress(location.hash, this.defaults), contents);
+    /** It is empty until the runs are unpacked. The first screen does not wait for that. @type {Run[]} */
+    this.runs = [];
+    /** The hits of the latest search, in each run. */
+    this.found = { query: "", error: "", hits: /** @type {Int32Array[]} */ ([]) };
+    this.timeline = contents.story && new TimelineScreen(this, contents.story);
+    this.followed = new ValueScreen(this);
+    /** It is made when it is first shown. @type {EventsScreen|undefined} */
+    this.events = undefined;
+    this.searchBox = /** @type {HTMLInputElement} */ (byId("query"));
+    this.searchBox.value = this.state.q;
+    this.pendingAddress = this.pendingSearch = 0;
+    this.listen();
+    this.render();
+  }
+
+  listen() {
     window.addEventListener("keydown", (e) => onKey(this, e));
-    for (const q of ["(prefers-color-scheme: dark)", "(forced-colors: active)"]) matchMedia(q).addEventListener("change", () => this.newTheme());
-  }
-
-  /** @param {{name: string, run: import("./model.js").Run}} r */
-  makeView(r) {
-    const canvas = /** @type {HTMLCanvasElement} */ (el("canvas", { tabindex: "0", role: "application", "aria-label": `Space-time picture of ${r.name}: step with j and k, press question mark for the keys; the table says the same in rows` }));
-    const mini = /** @type {HTMLCanvasElement} */ (el("canvas", { "aria-hidden": "true" }));
-    const pane = el("div", { class: "pane" });
-    const title = el("div", { class: "title" }, r.name);
-    if (this.runs.length < 2) title.hidden = true;
-    pane.append(title, el("div", { class: "hold" }, canvas), el("div", { class: "mini" }, mini));
-    byId("panes").append(pane);
-    /** @type {View} */
-    const view = new View(r.run, canvas, mini, {
-      theme: () => this.theme,
-      pick: (i) => this.pick(view, i, false),
-      hover: (i, x, y, name) => this.hover(view, i, x, y, name),
-      moved: () => this.later(),
+    window.addEventListener("popstate", (e) => this.restore(e.state === null));
+    for (const b of document.querySelectorAll("button[data-screen]")) {
+      b.addEventListener("click", () => this.open(/** @type {any} */ (b).dataset.screen));
+    }
+    this.searchBox.addEventListener("input", () => {
+      clearTimeout(this.pendingSearch);
+      this.pendingSearch = setTimeout(() => this.search(), typingDelay);
     });
-    pane.addEventListener("pointerdown", () => { if (this.view !== view) { this.view = view; this.update(); } }, true);
-    const found = findingsOf(r.run);
-    view.suspects = new Set(found.suspects);
-    view.points = new Map(found.points);
-    view.pane = pane;
-    return view;
-  }
-
-  /** Shows the failure, why it happened, and what led to it. @param {View} view */
-  first(view) {
-    const { run } = view;
-    const i = run.failure();
-    if (i === NONE) {
-      if (run.length) view.showAll();
-      return;
-    }
-    this.view = view;
-    this.pick(view, i, false);
-    // As much of the way to the failure as can be read; of operations that contradict each other, all.
-    let from = i - 50;
-    for (const p of whyPath(run, i)) if (i - p.event <= 150) from = Math.min(from, p.event);
-    if (view.suspects.size) from = Math.min(...view.suspects) - 6;
-    from = Math.max(0, from - 3);
-    const { pos } = view.layout;
-    view.showRange(pos[from], pos[i] + (pos[i] - pos[from]) * 0.04);
-  }
-
-  /** Shows the pane of the run at hand, or both. */
-  showPanes() {
-    for (const v of this.views) {
-      v.pane.hidden = !this.both && v !== this.view;
-      v.beside = this.both && this.views.length > 1;
-      v.miniStale = true;
-      v.resize();
-    }
-    this.header();
-  }
-
-  toggleBoth() {
-    if (this.views.length < 2) return;
-    this.both = !this.both;
-    this.showPanes();
-    this.update();
-  }
-
-  compare() {
-    const [a, b] = this.views;
-    const c = this.comparison = compareRuns(a.run, b.run);
-    a.only = c.onlyA;
-    b.only = c.onlyB;
-    a.divergence = b.divergence = c.first;
-  }
-
-  header() {
-    const { run } = this.view, m = run.meta;
-    const failed = run.failure();
-    const head = byId("head");
-    head.className = failed === NONE && !m.failure ? "held" : "failed";
-    const h1 = el("h1");
-    if (m.failure) {
-      const [name, ...what] = short(m.failure.split("\n")[0], 600).split(": ");
-      h1.append(el("span", { class: "mark" }, "✕ Failed"), name, el("span", { class: "what" }, what.length ? ": " + what.join(": ") : ""));
-    } else if (failed !== NONE) {
-      const text = short(run.attr(failed, "message"), 600);
-      h1.append(el("span", { class: "mark" }, "✕ Failed"), short(run.subject(failed), 300), el("span", { class: "what" }, text && text !== run.subject(failed) ? ": " + text : ""));
-    } else h1.append(el("span", { class: "mark" }, "✓"), `${m.test || "The run"} `, el("span", { class: "what" }, "No property failed in these events."));
-    const last = run.length - 1;
-    const facts = [m.test, m.seed && "seed " + m.seed, formatCount(run.length) + " events", run.length ? formatTime(run.at[last]) + " of virtual time" : "", failed !== NONE ? `failed at step ${formatCount(run.step[failed])}, ${formatTime(run.at[failed], 10)}` : ""].filter(Boolean);
-    const line = el("div", { class: "facts" }, facts.join("   ·   "));
-    head.replaceChildren(h1, line);
-    if (m.again) head.append(el("button", { type: "button", class: "noprint", onclick: () => this.copy(m.again ?? ""), title: m.again }, "Copy the command that repeats it"));
-    document.title = (failed !== NONE || m.failure ? "✕ " : "") + (m.test || "Terrella");
-  }
-
-  controls() {
-    const form = byId("search"), input = /** @type {HTMLInputElement} */ (byId("query"));
-    form.addEventListener("submit", (e) => {
+    byId("search").addEventListener("submit", (e) => {
       e.preventDefault();
-      if (input.value === this.query) this.hit(1);
-      else this.search(input.value, true);
-      input.blur();
+      this.searchBox.blur();
+      this.toHit(1);
     });
-    input.addEventListener("input", () => {
-      clearTimeout(this.typing);
-      this.typing = setTimeout(() => this.search(input.value, false), 250);
-    });
-    byId("before").addEventListener("click", () => this.hit(-1));
-    byId("next").addEventListener("click", () => this.hit(1));
-    for (const b of document.querySelectorAll("[data-axis]")) b.addEventListener("click", () => this.setAxis(/** @type {any} */ (b).dataset.axis));
-    for (const b of document.querySelectorAll("[data-filter]")) b.addEventListener("click", () => this.setFilter(/** @type {any} */ (b).dataset.filter));
-    byId("tabled").addEventListener("click", () => this.toggleTable());
-    byId("both").addEventListener("click", () => this.toggleBoth());
-    byId("svg").addEventListener("click", () => this.save("svg"));
-    byId("png").addEventListener("click", () => this.save("png"));
-    byId("theme").addEventListener("click", () => {
-      const dark = document.documentElement.dataset.theme ? document.documentElement.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
-      document.documentElement.dataset.theme = dark ? "light" : "dark";
-      this.newTheme();
-    });
+    byId("before").addEventListener("click", () => this.toHit(-1));
+    byId("next").addEventListener("click", () => this.toHit(1));
     byId("ask").addEventListener("click", () => this.help());
-    byId("keys").append(...keyTable.map(([keys, what]) => el("div", {}, el("span", {}, ...keys.map((k) => el("kbd", {}, k.replace("Arrow", "")))), el("span", {}, what))));
+    byId("theme").addEventListener("click", () => {
+      const root = document.documentElement.dataset;
+      const isDark = root.theme ? root.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+      root.theme = isDark ? "light" : "dark";
+      this.events?.newTheme();
+    });
+    byId("keys").append(...listKeys());
   }
 
-  newTheme() {
-    this.theme = readTheme();
-    for (const v of this.views) {
-      v.miniStale = true;
-      v.draw();
+  /** Changes the state, and shows it. @param {Partial<State>} changes */
+  go(changes) {
+    const next = possibleState({ ...this.state, ...changes }, this.contents);
+    if (isNavigation(this.state, next)) {
+      this.writeAddress();
+      history.pushState(true, "", formatAddress(next, this.defaults));
     }
-  }
-
-  /** @param {View} view @param {number} i @param {boolean} reveal */
-  pick(view, i, reveal) {
-    if (i < 0 || i >= view.run.length) return;
-    this.view = view;
-    this.wholePath = false;
-    this.setPicked(view, i);
-    if (this.comparison && this.views.length === 2) {
-      const other = view === this.views[0] ? this.views[1] : this.views[0];
-      const j = (view === this.views[0] ? this.comparison.partner : this.comparison.back)[i];
-      if (j !== NONE) {
-        this.setPicked(other, j);
-        other.reveal(j);
-      }
-    }
-    if (this.filter !== "all" && view.layout.shown && !view.layout.shown[i]) this.setFilter("all");
-    if (reveal) view.reveal(i);
-    this.update();
-    byId("live").textContent = `Event ${view.run.first + i}, ${who(view.run, i)}: ${describe(view.run, i)}`;
-  }
-
-  /** @param {View} view @param {number} i */
-  setPicked(view, i) {
-    view.selected = i;
-    view.cone = coneOf(view.run, i);
-    view.path = [whyPath(view.run, i).map((p) => p.event)];
-    view.draw();
-  }
-
-  /** Fills everything round the picture anew. */
-  update() {
-    fillPanel(this, byId("panel"));
-    this.tableStale = true;
-    for (const b of document.querySelectorAll("[data-axis]")) b.setAttribute("aria-pressed", String(/** @type {any} */ (b).dataset.axis === this.axis));
-    for (const b of document.querySelectorAll("[data-filter]")) b.setAttribute("aria-pressed", String(/** @type {any} */ (b).dataset.filter === this.filter));
-    byId("tabled").setAttribute("aria-pressed", String(this.table));
-    const hits = byId("hits");
-    hits.className = this.queryError ? "wrong" : "";
-    const n = this.view.hits.length;
-    const at = this.view.hits.indexOf(this.view.selected);
-    hits.textContent = this.queryError || (this.query ? (at >= 0 ? `${formatCount(at + 1)} of ${formatCount(n)}` : `${formatCount(n)} found`) : "");
-    if (this.comparison) {
-      byId("compared").hidden = !this.both;
-      const both = byId("both");
-      both.hidden = false;
-      both.setAttribute("aria-pressed", String(this.both));
-      const c = this.comparison;
-      byId("compared").textContent = c.first === NONE ? "The runs are the same." : `They differ from event #${c.first} on; ${formatCount(c.onlyA.length)} events only in the first, ${formatCount(c.onlyB.length)} only in the second.`;
-    }
-    this.later();
-  }
-
-  /** Writes the address and the table when the hand rests. */
-  later() {
-    if (this.waiting) return;
-    this.waiting = setTimeout(() => {
-      this.waiting = 0;
-      history.replaceState(null, "", "#" + this.address());
-      if (this.tableStale) {
-        this.tableStale = false;
-        fillTable(this, byId("table"));
-      }
-    }, 60);
-  }
-
-  address() {
-    const v = this.view, p = new URLSearchParams();
-    if (v.selected !== NONE) p.set("e", String(v.run.first + v.selected));
-    if (this.filter !== "all") p.set("sel", this.filter);
-    if (this.query) p.set("q", this.query);
-    if (this.axis !== "warp") p.set("axis", this.axis);
-    if (this.views.length > 1 && v !== this.views[0]) p.set("run", "2");
-    if (this.table) p.set("table", "1");
-    if (this.views.length > 1 && this.both !== (document.body.dataset.both === "1")) p.set("both", this.both ? "1" : "0");
-    if (v.run.length) {
-      const last = v.run.length - 1;
-      p.set("x", [v.left, v.left + v.span].map((x) => v.run.first + Math.min(last, v.layout.eventAt(x))).join("-"));
-    }
-    return p.toString();
-  }
-
-  fromAddress() {
-    const p = new URLSearchParams(location.hash.slice(1));
-    if (location.hash.slice(1) === this.address()) return;
-    if (this.views.length > 1) {
-      this.view = this.views[p.get("run") === "2" ? 1 : 0];
-      if (p.has("both")) this.both = p.get("both") === "1";
-      this.showPanes();
-    }
-    const v = this.view, { run } = v;
-    const axis = p.get("axis");
-    if (axis === "event" || axis === "time" || axis === "warp") this.axis = axis;
-    if (this.axis !== v.layout.axis) for (const x of this.views) x.setAxis(this.axis, null);
-    if (p.has("q")) {
-      /** @type {HTMLInputElement} */ (byId("query")).value = p.get("q") ?? "";
-      this.search(p.get("q") ?? "", false);
-    }
-    const e = p.get("e");
-    const i = e !== null && /^\d+$/.test(e) ? Number(e) - run.first : NONE;
-    if (i >= 0 && i < run.length) {
-      this.pick(v, i, false);
-      if (!p.has("x")) v.focus(i, 120);
-    }
-    const sel = p.get("sel");
-    if (sel === "request") this.follow();
-    else if (sel === "related" || sel === "past" || sel === "hits") this.setFilter(sel);
-    const x = /^(\d+)-(\d+)$/.exec(p.get("x") ?? "");
-    if (x && run.length) {
-      const at = (/** @type {string} */ s) => v.layout.pos[Math.max(0, Math.min(run.length - 1, Number(s) - run.first))];
-      v.showRange(at(x[1]), Math.max(at(x[2]), at(x[1]) + 1));
-    }
-    if ((p.get("table") === "1") !== this.table) this.toggleTable();
-    this.update();
-  }
-
-  /** @param {string} text @param {boolean} go */
-  search(text, go) {
-    this.query = text.trim();
-    this.queryError = "";
-    for (const v of this.views) {
-      try {
-        v.hits = searchRun(v.run, this.query);
-      } catch (err) {
-        v.hits = new Int32Array(0);
-        this.queryError = err instanceof Error ? err.message : String(err);
-      }
-      v.miniStale = true;
-      v.draw();
-    }
-    if (this.filter === "hits") this.setFilter(this.queryError || !this.query ? "all" : "hits");
-    if (go) this.hit(1);
-    this.update();
-  }
-
-  /** Goes to the next hit, round the end. @param {number} by */
-  hit(by) {
-    const { hits, selected } = this.view;
-    if (!hits.length) return;
-    let at = hits.findIndex((h) => h > selected);
-    if (by < 0) {
-      at = hits.findIndex((h) => h >= selected);
-      at = (at < 0 ? hits.length : at) - 1;
-      if (at < 0) at = hits.length - 1;
-    } else if (at < 0) at = 0;
-    this.pick(this.view, hits[at], true);
+    this.enter(next);
   }
 
   /**
-   * Steps to the next event that is shown and wanted.
-   * @param {number} by @param {(run: import("./model.js").Run, i: number, from: number) => boolean} [wanted] @param {boolean} [round]
+   * Notes a change that a screen already shows, such as the movement of its picture.
+   * @param {Partial<State>} changes
    */
-  step(by, wanted, round = false) {
-    const v = this.view, { run } = v, n = run.length, shown = v.layout.shown;
-    const from = v.selected === NONE ? (by > 0 ? v.layout.eventAt(v.left) - 1 : v.layout.eventAt(v.left + v.span)) : v.selected;
-    for (let k = 1, i = from + by; k <= n; k++, i += by) {
-      if (i < 0 || i >= n) {
-        if (!round) return;
-        i = i < 0 ? n - 1 : 0;
-      }
-      if ((!shown || shown[i]) && (!wanted || wanted(run, i, from))) {
-        this.pick(v, i, true);
-        return;
-      }
+  note(changes) {
+    Object.assign(this.state, changes);
+    this.pendingAddress ||= setTimeout(() => this.writeAddress(), addressDelay);
+  }
+
+  /** Shows what the address says, after Back, Forward or an edit. @param {boolean} isEdited */
+  restore(isEdited) {
+    const next = possibleState(parseAddress(location.hash, this.defaults), this.contents);
+    const range = next.run === 2 ? "x2" : "x";
+    // Somebody who edits only the number of the event wants to see that event.
+    if (isEdited && next.e !== this.state.e && next[range] === this.state[range]) next[range] = "";
+    clearTimeout(this.pendingSearch);
+    this.enter(next);
+  }
+
+  /** @param {State} next */
+  enter(next) {
+    if (next.q !== this.state.q && next.q !== this.searchBox.value.trim()) this.searchBox.value = next.q;
+    this.state = next;
+    this.note({});
+    this.render();
+  }
+
+  /** Entries that the page has written have the state true, which tells them from edited addresses. */
+  writeAddress() {
+    clearTimeout(this.pendingAddress);
+    this.pendingAddress = 0;
+    history.replaceState(true, "", formatAddress(this.state, this.defaults));
+  }
+
+  /** The screen that is shown. It is undefined while that screen waits for the runs. */
+  get screen() {
+    if (isDiagram(this.state)) return this.state.screen === "timeline" ? this.timeline : this.followed;
+    return this.runs.length ? this.events ??= new EventsScreen(this) : undefined;
+  }
+
+  render() {
+    const { state } = this;
+    document.body.dataset.screen = state.screen;
+    byId("told").hidden = state.screen !== "timeline";
+    byId("followed").hidden = state.screen !== "value";
+    byId("events").hidden = byId("tools").hidden = isDiagram(state);
+    for (const b of document.querySelectorAll("button[data-screen]")) {
+      const name = b.getAttribute("data-screen");
+      b.setAttribute("aria-pressed", String(name === state.screen));
+      b.toggleAttribute("hidden", name === "timeline" && !this.timeline);
+    }
+    showHeader(this.contents, state);
+    this.findHits();
+    this.screen?.show(state);
+    const { error, hits } = this.found, found = hits[state.run - 1];
+    byId("hits").className = error ? "wrong" : "";
+    byId("hits").textContent = error || (state.q && found ? this.describeHits(found) : "");
+  }
+
+  findHits() {
+    const query = this.state.q;
+    if (this.found.query === query && this.found.hits.length === this.runs.length) return;
+    try {
+      this.found = { query, error: "", hits: this.runs.map((run) => searchRun(run, query)) };
+    } catch (err) {
+      const error = err instanceof Error ? err.message : String(err);
+      this.found = { query, error, hits: this.runs.map(() => new Int32Array(0)) };
     }
   }
 
-  /** @param {View} view @param {number} i */
-  effect(view, i) {
-    const m = view.layout.endOf[i];
-    if (m !== NONE && view.layout.msgFrom[m] === i) return view.layout.msgTo[m];
-    for (const kind of ["return", "fault ends"]) if (view.run.kindName(i) === (kind === "return" ? "call" : "fault begins")) return effectOf(view.run, i, kind);
-    return NONE;
+  /** @param {Int32Array} hits */
+  describeHits(hits) {
+    const count = formatCount(hits.length), screen = this.screen;
+    if (!(screen instanceof EventsScreen)) return `${count} found, ${screen?.matches.length || "none"} in this diagram`;
+    const at = lowerBound(hits, screen.view.selected);
+    return hits[at] === screen.view.selected ? `${formatCount(at + 1)} of ${count}` : `${count} found`;
   }
 
-  toCause() {
-    if (this.view.selected === NONE) return;
-    const path = whyPath(this.view.run, this.view.selected, 2);
-    if (path.length > 1) this.pick(this.view, path[1].event, true);
+  /** Searches for what has been typed. */
+  search() {
+    clearTimeout(this.pendingSearch);
+    const q = this.searchBox.value.trim();
+    if (q !== this.state.q) this.go({ q, page: null });
   }
 
-  toEffect() {
-    const v = this.view;
-    if (v.selected !== NONE) this.pick(v, this.effect(v, v.selected), true);
+  /** Selects the next hit or the one before. If a diagram has none, it goes to all events. @param {number} by */
+  toHit(by) {
+    this.search();
+    if (!this.screen?.toHit(by) && this.found.hits[0]?.length) this.allEvents()?.toHit(by);
   }
 
-  /** How an event stands to the failure. @param {View} view @param {number} i */
-  reference(view, i) {
-    const failed = view.run.failure();
-    if (failed === NONE || failed === i) return "";
-    if (this.failureCone?.run !== view.run) this.failureCone = { run: view.run, cone: coneOf(view.run, failed) };
-    return inPast(this.failureCone.cone, view.run, i) ? "In the past of the failure." : i < failed ? "Concurrent with the failure." : "After the failure.";
+  /** Shows a screen. @param {State["screen"]} screen */
+  open(screen) {
+    this.go({ screen });
+    if (screen === "value") this.followed.focus();
   }
 
-  follow() {
-    const v = this.view;
-    if (v.selected === NONE) return;
-    if (this.filter === "request") {
-      this.setFilter("all");
-      return;
-    }
-    const [from, to] = requestOf(v.run, v.selected);
-    this.request = [coneOf(v.run, from), coneOf(v.run, to)];
-    this.setFilter("request");
+  /** Goes from any other screen to the first one, and from there to all events. */
+  toggleHome() {
+    const home = this.timeline ? "timeline" : this.state.value ? "value" : "events";
+    this.go({ screen: this.state.screen === home ? "events" : home });
   }
 
-  /** @param {Filter} filter */
-  setFilter(filter) {
-    const v = this.view, { run } = v;
-    const cone = v.cone, hits = v.hits, request = this.request;
-    if ((filter === "related" || filter === "past") && !cone) filter = "all";
-    if (filter === "hits" && !hits.length) filter = "all";
-    if (filter === "request" && !request) {
-      this.follow();
-      return;
-    }
-    this.filter = filter;
-    /** @type {((i: number) => boolean)|null} */
-    let shown = null;
-    if (filter === "related" && cone) shown = (i) => inPast(cone, run, i) || inFuture(cone, run, i);
-    else if (filter === "past" && cone) shown = (i) => inPast(cone, run, i);
-    else if (filter === "request" && request) shown = (i) => inFuture(request[0], run, i) && inPast(request[1], run, i);
-    else if (filter === "hits") {
-      const set = new Set(hits);
-      shown = (i) => set.has(i);
-    }
-    for (const x of this.views) x.setAxis(this.axis, x === v ? shown : null);
-    if (v.selected !== NONE) v.reveal(v.selected);
-    this.update();
+  /** Leaves a diagram for all events, and returns that screen, unless it still waits for the runs. */
+  allEvents() {
+    if (isDiagram(this.state)) this.go({ screen: "events" });
+    return /** @type {EventsScreen|undefined} */ (this.screen);
   }
 
-  /** @param {import("./layout.js").Axis} axis */
-  setAxis(axis) {
-    this.axis = axis;
-    this.setFilter(this.filter);
+  /** Undoes the first of these that applies: a side screen, a filter, the search and the selection. */
+  escape() {
+    const { screen, only, q } = this.state;
+    if (screen === "value") this.go({ screen: this.timeline ? "timeline" : "events" });
+    else if (only !== "all" && screen !== "timeline") this.go({ only: "all" });
+    else if (screen === "table") this.go({ screen: "events" });
+    else if (q) this.go({ q: "" });
+    else this.go({ e: NONE, step: null });
   }
-
-  toggleTable() {
-    this.table = !this.table;
-    byId("table").classList.toggle("quiet", !this.table);
-    byId("panes").hidden = this.table;
-    this.tableStale = true;
-    this.update();
-  }
-
-  otherRun() {
-    if (this.views.length < 2) return;
-    this.view = this.views[this.view === this.views[0] ? 1 : 0];
-    this.showPanes();
-    this.update();
-  }
-
-  focusSearch() { /** @type {HTMLInputElement} */ (byId("query")).select(); byId("query").focus(); }
 
   help() { /** @type {HTMLDialogElement} */ (byId("help")).showModal(); }
 
-  escape() {
-    if (this.filter !== "all") {
-      this.setFilter("all");
-      return;
-    }
-    for (const v of this.views) {
-      v.selected = NONE;
-      v.cone = null;
-      v.path = [];
-      v.draw();
-    }
-    this.update();
+  /** Unpacks the runs, and shows what has waited for them. */
+  async load() {
+    const scripts = [...document.querySelectorAll("script[data-run]")];
+    this.runs = await Promise.all(scripts.map((script) => unpackRun(script.textContent ?? "")));
+    for (const script of scripts) script.remove();
+    byId("empty").hidden = true;
+    this.render();
+    for (const view of this.events?.views ?? []) if (!view.pane.hidden) view.drawNow();
+    await this.followed.loading;
   }
-
-  /** @param {View} view @param {number} i @param {number} x @param {number} y @param {string} name of the row, if it is cut */
-  hover(view, i, x, y, name) {
-    const tip = byId("tip");
-    tip.hidden = i === NONE && name === "";
-    if (tip.hidden) return;
-    tip.textContent = i === NONE ? name : `#${view.run.first + i} · ${formatTime(view.run.at[i], 6)} · ${who(view.run, i)} · ${describe(view.run, i)}`;
-    const stage = byId("stage").getBoundingClientRect(), box = view.canvas.getBoundingClientRect();
-    const left = box.left - stage.left + x, top = box.top - stage.top + y;
-    tip.style.left = Math.max(4, Math.min(left + 14, stage.width - tip.offsetWidth - 6)) + "px";
-    tip.style.top = (top + 22 + tip.offsetHeight > stage.height ? top - tip.offsetHeight - 12 : top + 18) + "px";
-  }
-
-  /** @param {string} text */
-  copy(text) {
-    this.copied = text;
-    return copyText(text);
-  }
-
-  svg() {
-    const v = this.view, ctx = new SVGContext(v.width, v.height);
-    new Painter(v, /** @type {any} */ (ctx), this.theme, v.width, v.height).paint();
-    return ctx.toString();
-  }
-
-  /** Saves the part in view. @param {"svg"|"png"} form */
-  save(form) {
-    const give = (/** @type {Blob} */ blob) => {
-      const a = /** @type {HTMLAnchorElement} */ (el("a", { href: URL.createObjectURL(blob), download: `${(this.view.run.meta.test || "run").replace(/[^\w.-]+/g, "_")}.${form}` }));
-      a.click();
-      setTimeout(() => URL.revokeObjectURL(a.href), 10000);
-    };
-    if (form === "svg") give(new Blob([this.svg()], { type: "image/svg+xml" }));
-    else this.view.canvas.toBlob((b) => { if (b) give(b); });
-  }
-
-  /** What the page shows, for tests and for those who script it. */
-  state() {
-    const v = this.view, { run } = v;
-    return {
-      ready: true, runs: this.views.length, events: run.length, selected: v.selected === NONE ? NONE : run.first + v.selected, filter: this.filter, axis: this.axis, query: this.query,
-      queryError: this.queryError, hits: v.hits.length, shown: v.layout.shown ? v.layout.shown.reduce((a, b) => a + b, 0) : run.length, table: this.table,
-      rows: v.layout.rows.map((r) => r.name), drawn: v.drawn, left: v.left, span: v.span, scale: v.scale,
-      past: v.cone ? run.lane.reduce((a, _, i) => a + Number(i !== v.selected && inPast(/** @type {any} */ (v.cone), run, i)), 0) : 0,
-      future: v.cone ? run.lane.reduce((a, _, i) => a + Number(i !== v.selected && inFuture(/** @type {any} */ (v.cone), run, i)), 0) : 0,
-      path: (v.path[0] ?? []).map((i) => run.first + i), divergence: v.divergence, only: this.views.map((x) => x.only.length), suspects: v.suspects.size,
-      both: this.both, dark: getComputedStyle(document.body).backgroundColor, address: this.address(),
-    };
-  }
-
-  /** What tells where things are drawn. */
-  painter() {
-    const v = this.view;
-    return new Painter(v, /** @type {any} */ (null), this.theme, v.width, v.height);
-  }
-
-  /** Where an event is drawn on the page, in pixels. @param {number} number */
-  place(number) {
-    const v = this.view, i = number - v.run.first, box = v.canvas.getBoundingClientRect(), p = this.painter();
-    return { x: box.left + p.x(i), y: box.top + p.y(i) };
-  }
-}
-
-/** Copies a text, or shows it to be copied by hand if the clipboard may not be used. @param {string} text */
-async function copyText(text) {
-  try {
-    await navigator.clipboard.writeText(text);
-    byId("live").textContent = byId("said").textContent = "Copied.";
-  } catch {
-    byId("copytext").textContent = text;
-    /** @type {HTMLDialogElement} */ (byId("copydialog")).showModal();
-  }
-  setTimeout(() => { byId("said").textContent = ""; }, 2500);
-}
-
-/** Makes the page of all events. @param {{name: string, run: import("./model.js").Run}[]} runs */
-function openApp(runs) {
-  byId("empty").hidden = true;
-  const app = new App(runs);
-  Object.assign(window, { terrella: app });
-  for (const v of app.views) v.drawNow();
-  return app;
-}
-
-async function unpackAll() {
-  const runs = [];
-  for (const script of document.querySelectorAll("script[data-run]")) {
-    runs.push({ name: script.getAttribute("data-run") ?? "", run: await unpackRun((script.textContent ?? "").trim()) });
-    script.remove();
-  }
-  return runs;
 }
 
 async function main() {
-  const began = performance.now();
-  const runs = unpackAll();
-  /** @type {App|undefined} */
-  let app;
-  await openPage(async (event) => {
-    const read = await runs;
-    app ??= openApp(read);
-    if (event !== undefined) app.pick(app.view, event - app.view.run.first, true);
-  }, copyText);
-  await runs;
+  const began = performance.now(), app = new App(readContents());
+  Object.assign(window, { terrella: app });
+  await app.load();
   Object.assign(window, { terrellaReady: performance.now() - began, terrellaDrawn: performance.now() });
 }
 
 main().catch((err) => {
   byId("empty").textContent = "This page cannot show its run: " + (err instanceof Error ? err.message : err);
-  document.body.classList.remove("telling");
+  byId("told").hidden = byId("followed").hidden = true;
+  byId("events").hidden = byId("empty").hidden = false;
   console.error(err);
 });

@@ -117,9 +117,8 @@ export function findingsOf(run) {
   if (run.findings) return run.findings;
   /** @type {{suspects: number[], points: [number, number][]}} */
   const all = { suspects: [], points: [] };
-  for (const a of run.attachments) {
-    if (a.key !== "finding") continue;
-    const f = JSON.parse(run.attached(a.event, "finding") ?? "{}");
+  for (const a of run.attachmentsWith("finding")) {
+    const f = JSON.parse(run.textOf(a));
     for (const n of f.suspects ?? []) all.suspects.push(n - run.first);
     for (const [call, at] of f.points ?? []) all.points.push([call - run.first, at - run.first]);
   }

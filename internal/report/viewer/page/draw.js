@@ -1,9 +1,10 @@
 // The picture. All of it goes through a CanvasRenderingContext2D, or what looks like one: the SVG export
 // passes a recorder of the same calls.
 
-import { NONE, formatTime } from "./model.js";
-import { lowerBound, LOST, TWICE } from "./layout.js";
-import { FEW, GUTTER, MESSAGES, RULER, font, mono } from "./surface.js";
+import { NONE, formatClock, formatTime, lowerBound } from "./model.js";
+import { BAND, LOST, TWICE } from "./layout.js";
+import { receiverOf, said, senderOf, wordsOf } from "./text.js";
+import { FEW, GUTTER, MESSAGES, RULER, font, mono, rank, widthOf } from "./surface.js";
 import { Marks } from "./marks.js";
 
 /** Draws one frame. */
@@ -18,6 +19,7 @@ export class Painter extends Marks {
     ctx.clip();
     this.rows();
     this.faults();
+    this.bands();
     this.cone();
     this.spans();
     this.messages();
@@ -25,8 +27,10 @@ export class Painter extends Marks {
     if (this.drawn.detailed) this.events();
     else this.density();
     this.salient();
+    this.story();
     this.hits();
     this.selection();
+    this.drawLabels();
     this.gutter();
     ctx.restore();
     this.ruler();
@@ -79,19 +83,45 @@ export class Painter extends Marks {
       ctx.strokeStyle = theme.fault;
       ctx.lineWidth = 1.5;
       ctx.beginPath();
-      ctx.moveTo(r.a + 4, y + 1);
-      ctx.lineTo(r.a, y + 1);
-      ctx.lineTo(r.a, y + 12);
-      ctx.lineTo(r.a + 4, y + 12);
-      if (!s.open) {
-        ctx.moveTo(r.b - 4, y + 1);
-        ctx.lineTo(r.b, y + 1);
-        ctx.lineTo(r.b, y + 12);
-        ctx.lineTo(r.b - 4, y + 12);
-      }
+      ctx.moveTo(r.a, y); // its end has no upright line, since the label may go on past it
+      ctx.lineTo(r.a, y + 13);
+      ctx.lineTo(r.b, y + 13);
       ctx.stroke();
-      this.label(s.what, Math.max(r.a, GUTTER) + 6, y + 10.5, theme.fault, r.b - Math.max(r.a, GUTTER) - 8);
+      this.faultLabel(s, Math.max(r.a, GUTTER) + 5, y + 10.5);
       this.groups(s, r);
+    }
+  }
+
+  /**
+   * A fault of the chain always has its number. Its words take what room there is.
+   * @param {import("./layout.js").Span} s @param {number} x @param {number} y
+   */
+  faultLabel(s, x, y) {
+    const { chain = [] } = this.view.summary, { theme, run } = this;
+    const link = chain.length > 1 ? chain.findIndex((fault) => fault.first === run.first + s.event) : -1;
+    const number = link < 0 ? "" : `${link + 1}/${chain.length}`;
+    if (number) this.label(number, x, y, theme.ink, 60, true, rank.number);
+    this.label(said(run, s.event) || s.what, x + (number ? widthOf(number) + 5 : 0), y, theme.fault, 420, true,
+      rank.span);
+  }
+
+  /** Draws what the nodes expose, at the bottom of their lanes. */
+  bands() {
+    const { ctx, theme, run } = this;
+    for (const row of this.layout.rows) {
+      row.bands.forEach(({ changes }, k) => {
+        const y = row.y + row.h + this.top - (row.bands.length - k) * BAND;
+        let drawnTo = GUTTER;
+        for (let n = 0; n < changes.length && drawnTo < this.w; n++) {
+          const from = Math.max(drawnTo, this.x(changes[n].event - run.first)), next = changes[n + 1];
+          const to = next ? Math.min(this.w, this.x(next.event - run.first)) : this.w;
+          if (!changes[n].label || to <= from) continue;
+          drawnTo = Math.max(to, from + 2); // a short term is still seen
+          ctx.fillStyle = theme["shade" + changes[n].shade];
+          ctx.fillRect(from, y, drawnTo - from - 1, BAND - 1);
+          this.label(changes[n].label, from + 3, y + 10.5, theme.ink, to - from - 5);
+        }
+      });
     }
   }
 
@@ -201,7 +231,9 @@ export class Painter extends Marks {
       ctx.stroke();
       const at = this.view.points.get(s.event);
       if (at !== undefined && at >= this.lo && at <= this.hi) this.diamond(this.x(at), y + 6.5, 4.5, theme.good);
-      if (r.b - r.a > 20) this.label(this.layout.operationText(s), Math.max(r.a, GUTTER) + 4, y + 10.5, bad ? theme.bad : theme.op, r.b - Math.max(r.a, GUTTER) - 6);
+      if (r.b - r.a <= 20) continue;
+      const from = Math.max(r.a, GUTTER);
+      this.label(s.what ||= said(this.run, s.event), from + 4, y + 10.5, bad ? theme.bad : theme.op, r.b - from - 6);
     }
   }
 
@@ -378,15 +410,8 @@ export class Painter extends Marks {
   messageLabel([x1, y1, x2, y2, m]) {
     const from = this.layout.msgFrom[m], d = Math.hypot(x2 - x1, y2 - y1);
     if (d < 70) return;
-    const note = this.run.attached(from, "decoded");
-    if (note === undefined && this.handshake(from)) return;
-    const text = note !== undefined ? note.slice(0, 60) : [this.run.attr(from, "packet"), this.run.attr(from, "bytes")].filter(Boolean).join(" ");
-    if (!text) return;
-    const x = x1 + (x2 - x1) * 0.42 + 6, y = y1 + (y2 - y1) * 0.42, width = Math.min(160, text.length * 5.8);
-    // Labels do not cover one another.
-    if (this.labels.some((l) => x < l[0] + l[2] + 4 && l[0] < x + width + 4 && Math.abs(y - l[1]) < 13)) return;
-    this.labels.push([x, y, width]);
-    this.label(text, x, y, this.theme.soft, 160, true);
+    const text = wordsOf(this.run, from)[0]?.text, x = x1 + (x2 - x1) * 0.42 + 6, y = y1 + (y2 - y1) * 0.42;
+    if (text) this.label(text, x, y, this.theme.soft, 160, true, rank.message);
   }
 
   /** The names of the rows. */
@@ -442,28 +467,21 @@ export class Painter extends Marks {
       const want = 110 / view.scale * per;
       const p = 10 ** Math.floor(Math.log10(want));
       const step = p * (want / p <= 2 ? 2 : want / p <= 5 ? 5 : 10);
+      const decimals = Math.max(0, Math.min(9, 9 - Math.floor(Math.log10(step))));
       const t0 = run.at[0] + view.left * per, t1 = t0 + (this.w - GUTTER) / view.scale * per;
-      for (let t = Math.ceil(t0 / step) * step; t <= t1; t += step) put(GUTTER + ((t - run.at[0]) / per - view.left) * view.scale, formatTime(t, 9));
+      for (let t = Math.ceil(t0 / step) * step; t <= t1; t += step) {
+        put(GUTTER + ((t - run.at[0]) / per - view.left) * view.scale, formatClock(t, decimals));
+      }
       return;
     }
+    const took = run.at[Math.min(this.hi, run.length - 1)] - run.at[Math.min(this.lo, run.length - 1)];
+    const decimals = took < 2e7 ? 6 : 3;
     let before = -1;
     for (let x = GUTTER; x < this.w - 40; x += 112) {
       const i = Math.min(run.length - 1, layout.eventAt(view.left + (x - GUTTER) / view.scale));
       if (i === before || this.x(i) < GUTTER || this.x(i) > this.w) continue;
       before = i;
-      put(this.x(i), layout.axis === "event" ? "#" + (run.first + i) : formatTime(run.at[i], 6));
+      put(this.x(i), layout.axis === "event" ? "#" + (run.first + i) : formatClock(run.at[i], decimals));
     }
   }
-}
-
-/** The sender in the name of a packet or connection. @param {string} subject */
-export function senderOf(subject) {
-  const m = /^\S+ (.+?)(?::\d+)?->/.exec(subject);
-  return m ? m[1].replace(/^\[|\]$/g, "") : "";
-}
-
-/** The receiver in the name of a packet or connection. @param {string} subject */
-export function receiverOf(subject) {
-  const m = /->(.+?)(?::\d+)?(?:#\d+)?(?:\/\d+)?$/.exec(subject);
-  return m ? m[1].replace(/^\[|\]$/g, "") : "";
 }

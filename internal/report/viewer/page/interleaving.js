@@ -1,6 +1,6 @@
 // The steps of the goroutines of a race, with a column for each goroutine.
 
-import { el } from "./panel.js";
+import { el } from "./dom.js";
 
 /**
  * @typedef {object} InterleavedStep

@@ -1,56 +1,84 @@
-// What the keys do.
+// The one table of keys. Each key means the same on all screens, and the help is made from this table.
 
-/** @typedef {import("./app.js").App} App */
+import { el } from "./dom.js";
 
-/** @type {[string[], string, (app: App, e: KeyboardEvent) => void][]} */
-export const keyTable = [
-  [["a", "ArrowLeft"], "pan left", (app, e) => app.view.pan(e.shiftKey ? -400 : -120)],
-  [["d", "ArrowRight"], "pan right", (app, e) => app.view.pan(e.shiftKey ? 400 : 120)],
-  [["w", "ArrowUp", "+"], "zoom in", (app) => app.view.zoom(1.35)],
-  [["s", "ArrowDown", "-"], "zoom out", (app) => app.view.zoom(1 / 1.35)],
-  [["0", "Home"], "the whole run", (app) => app.view.showAll()],
-  [["j"], "next event", (app) => app.step(1)],
-  [["k"], "event before", (app) => app.step(-1)],
-  [["J"], "next on this lane", (app) => app.step(1, (run, i, from) => run.lane[i] === run.lane[from])],
-  [["K"], "before on this lane", (app) => app.step(-1, (run, i, from) => run.lane[i] === run.lane[from])],
-  [["n"], "next hit", (app) => app.hit(1)],
-  [["N"], "hit before", (app) => app.hit(-1)],
-  [["f"], "next fault", (app) => app.step(1, (run, i) => faultKinds.has(run.kindName(i)))],
-  [["F"], "fault before", (app) => app.step(-1, (run, i) => faultKinds.has(run.kindName(i)))],
-  [["v"], "next violation", (app) => app.step(1, (run, i) => run.kindName(i) === "property failed", true)],
-  [["c"], "cause", (app) => app.toCause()],
-  [["e"], "effect", (app) => app.toEffect()],
-  [["r"], "follow the request", (app) => app.follow()],
-  [["h"], "hide what is unrelated", (app) => app.setFilter(app.filter === "related" ? "all" : "related")],
-  [["p"], "only the past", (app) => app.setFilter(app.filter === "past" ? "all" : "past")],
-  [["x"], "only the hits", (app) => app.setFilter(app.filter === "hits" ? "all" : "hits")],
-  [["1", "2", "3"], "axis: warped, event, time", (app, e) => app.setAxis(/** @type {any} */ (["warp", "event", "time"])[Number(e.key) - 1])],
-  [["m"], "the timeline, or all events", () => { /* see tell */ }],
-  [["t"], "table", (app) => app.toggleTable()],
-  [["b"], "both runs, or one", (app) => app.toggleBoth()],
-  [["o"], "other run", (app) => app.otherRun()],
-  [["PageDown"], "scroll down", (app) => app.view.scroll(200)],
-  [["PageUp"], "scroll up", (app) => app.view.scroll(-200)],
-  [["/"], "search", (app) => app.focusSearch()],
+/**
+ * @typedef {import("./app.js").App} App
+ * @typedef {[keys: string[], help: string, act: (app: App, e: KeyboardEvent) => void]} Binding
+ * @typedef {"any"|"lane"|"fault"|"wrong"} Stop says at which events or steps a movement stops.
+ */
+
+/** @param {number} by @param {Stop} stop @returns {Binding[2]} */
+const move = (by, stop) => (app) => app.screen?.move(by, stop);
+
+/** @type {Binding[]} */
+const everywhere = [
+  [["m"], "the timeline, or all events", (app) => app.toggleHome()],
+  [["t"], "the table, or all events", (app) => app.open(app.state.screen === "table" ? "events" : "table")],
+  [["g"], "follow a value", (app) => app.open("value")],
+  [["/"], "search", (app) => { app.searchBox.focus(); app.searchBox.select(); }],
+  [["n", "N"], "next hit, hit before", (app, e) => app.toHit(e.key === "n" ? 1 : -1)],
+  [["j"], "next event", move(1, "any")],
+  [["k"], "event before", move(-1, "any")],
+  [["J"], "next on this lane", move(1, "lane")],
+  [["K"], "before on this lane", move(-1, "lane")],
+  [["f"], "next fault", move(1, "fault")],
+  [["F"], "fault before", move(-1, "fault")],
+  [["v"], "next event that is wrong", move(1, "wrong")],
+  [["Escape"], "leave, show all, or select nothing", (app) => app.escape()],
   [["?"], "these keys", (app) => app.help()],
-  [["Escape"], "show all, pick nothing", (app) => app.escape()],
 ];
 
-const faultKinds = new Set(["crash", "restart", "pause", "resume", "lost", "drop", "fault begins", "fault ends"]);
+/** A diagram has too few events for these, so they leave it for all events. @type {Binding[]} */
+const amongEvents = [
+  [["c"], "cause", (app) => app.allEvents()?.toCause()],
+  [["e"], "effect", (app) => app.allEvents()?.toEffect()],
+  [["r"], "only this request", (app) => app.allEvents()?.toggleFilter("request")],
+  [["h"], "hide what is unrelated", (app) => app.allEvents()?.toggleFilter("related")],
+  [["p"], "only the past", (app) => app.allEvents()?.toggleFilter("past")],
+  [["x"], "only the hits", (app) => app.allEvents()?.toggleFilter("hits")],
+  [["1"], "warped axis", (app) => app.go({ screen: "events", axis: "warp" })],
+  [["2"], "axis of events", (app) => app.go({ screen: "events", axis: "event" })],
+  [["3"], "axis of time", (app) => app.go({ screen: "events", axis: "time" })],
+  [["b"], "both runs, or one", (app) => app.allEvents()?.toggleBoth()],
+  [["o"], "the other run", (app) => app.allEvents()?.toOtherRun()],
+];
+
+/** These move the picture of all events. On other screens, the browser scrolls by them. @type {Binding[]} */
+const inThePicture = [
+  [["a", "ArrowLeft"], "pan left", (app, e) => app.events?.view.pan(e.shiftKey ? -400 : -120)],
+  [["d", "ArrowRight"], "pan right", (app, e) => app.events?.view.pan(e.shiftKey ? 400 : 120)],
+  [["w", "ArrowUp", "+"], "zoom in", (app) => app.events?.view.zoom(1.35)],
+  [["s", "ArrowDown", "-"], "zoom out", (app) => app.events?.view.zoom(1 / 1.35)],
+  [["0", "Home"], "the whole run", (app) => app.events?.view.showAll()],
+  [["PageDown"], "scroll down", (app) => app.events?.view.scroll(200)],
+  [["PageUp"], "scroll up", (app) => app.events?.view.scroll(-200)],
+];
+
+/** Returns the help on keys. */
+export function listKeys() {
+  const groups = { "On every screen": everywhere, "Among all events": amongEvents, "In their picture": inThePicture };
+  const line = (/** @type {Binding} */ [keys, help]) =>
+    el("div", {}, el("span", {}, ...keys.map((key) => el("kbd", {}, key.replace("Arrow", "")))), el("span", {}, help));
+  return Object.entries(groups).flatMap(([title, bindings]) => [el("h3", {}, title), ...bindings.map(line)]);
+}
 
 /** @param {App} app @param {KeyboardEvent} e */
 export function onKey(app, e) {
-  if (e.ctrlKey || e.metaKey || e.altKey || document.body.classList.contains("telling")) return;
+  if (e.ctrlKey || e.metaKey || e.altKey || document.querySelector("dialog[open]")) return;
   const target = /** @type {HTMLElement} */ (e.target);
-  if (document.querySelector("dialog[open]")) return;
-  if (target.tagName === "INPUT" || target.tagName === "SELECT" || target.tagName === "TEXTAREA") {
-    if (e.key === "Escape") target.blur();
+  if (target.tagName === "INPUT") {
+    if (e.key !== "Escape") return;
+    e.preventDefault();
+    target.blur();
+    if (target !== app.searchBox) app.escape();
     return;
   }
-  // Arrows scroll what is scrolled by arrows.
-  if (e.key.startsWith("Arrow") && target.closest("pre, dd, #table:not(.quiet), aside")) return;
-  const row = keyTable.find(([keys]) => keys.includes(e.key)) ?? (e.key.length === 1 && e.shiftKey ? keyTable.find(([keys]) => ["a", "d", "w", "s"].includes(e.key.toLowerCase()) && keys.includes(e.key.toLowerCase())) : undefined);
-  if (!row) return;
+  const scrollsByItself = e.key.startsWith("Arrow") && target.closest("aside");
+  const hasPicture = app.state.screen === "events" && !scrollsByItself;
+  const binding = [...everywhere, ...amongEvents].find(([keys]) => keys.includes(e.key)) ??
+    (hasPicture && inThePicture.find(([keys]) => keys.includes(e.key.length === 1 ? e.key.toLowerCase() : e.key)));
+  if (!binding) return;
   e.preventDefault();
-  row[2](app, e);
+  binding[2](app, e);
 }

@@ -1,9 +1,10 @@
 // What is drawn where: rows, messages, spans of time, and the axes.
 
-import { NONE } from "./model.js";
+import { NONE, lowerBound } from "./model.js";
 
 /**
- * @typedef {{name: string, label: string, type: "faults"|"test"|"node"|"client", lane: number, disk: boolean, ops: boolean, y: number, h: number, line: number, tracks: number}} Row
+ * @typedef {{name: string, label: string, type: "faults"|"test"|"node"|"client", lane: number, disk: boolean,
+ *   ops: boolean, y: number, h: number, line: number, tracks: number, bands: import("./contents.js").Band[]}} Row
  * @typedef {{from: number, to: number, row: number, what: string, track: number, event: number, open: boolean}} Span
  * @typedef {"warp"|"event"|"time"} Axis
  */
@@ -11,18 +12,11 @@ import { NONE } from "./model.js";
 export const diskKinds = new Set(["open", "read", "write", "sync", "rename", "remove", "lost"]);
 const salientKinds = new Set(["crash", "restart", "exit", "pause", "resume", "fault begins", "fault ends", "property failed", "lost", "reached"]);
 
+/** The height of a band, in pixels. */
+export const BAND = 14;
+
 /** Fates of messages. */
 export const DELIVERED = 0, LOST = 1, TWICE = 2, FLYING = 3;
-
-/** The last index in a sorted array whose value is below x, and one. @param {ArrayLike<number>} a @param {number} x */
-export function lowerBound(a, x, lo = 0, hi = a.length) {
-  while (lo < hi) {
-    const mid = (lo + hi) >>> 1;
-    if (a[mid] < x) lo = mid + 1;
-    else hi = mid;
-  }
-  return lo;
-}
 
 /** Names of at most so many characters. What is left out is what they have in common. @param {string[]} names @param {number} most */
 export function labels(names, most) {
@@ -39,9 +33,10 @@ export function labels(names, most) {
 }
 
 export class Layout {
-  /** @param {import("./model.js").Run} run */
-  constructor(run) {
+  /** @param {import("./model.js").Run} run @param {import("./contents.js").Band[]} bands */
+  constructor(run, bands) {
     this.run = run;
+    this.bands = bands;
     this.pos = new Float64Array(run.length); // places on the axis
     this.makeRows();
     this.findMessages();
@@ -70,7 +65,11 @@ export class Layout {
     /** @type {Row[]} */
     this.rows = [];
     const row = (/** @type {string} */ name, /** @type {Row["type"]} */ type, /** @type {number} */ lane) =>
-      this.rows.push({ name, label: name, type, lane, disk: lane >= 0 && type !== "faults" && type !== "test" && disk[lane] === 1, ops: lane >= 0 && ops[lane] === 1, y: 0, h: 0, line: 0, tracks: 1 });
+      this.rows.push({
+        name, label: name, type, lane, y: 0, h: 0, line: 0, tracks: 1, ops: lane >= 0 && ops[lane] === 1,
+        disk: lane >= 0 && type !== "faults" && type !== "test" && disk[lane] === 1,
+        bands: type === "node" || type === "client" ? this.bands.filter((band) => band.node === name) : [],
+      });
     if (hasFaults) row("faults", "faults", world);
     if (hasTest) row("test", "test", world);
     const isClient = (/** @type {string} */ s) => /^client\d*$/.test(s);
@@ -249,16 +248,6 @@ export class Layout {
     return part;
   }
 
-  /** What an operation did, in words. @param {Span} s */
-  operationText(s) {
-    const { run } = this;
-    if (s.what) return s.what;
-    const asked = (run.attached(s.event, "input") || run.subject(s.event)).slice(0, 200);
-    if (s.to === run.length - 1 && run.cause[s.to] !== s.event) return s.what = asked;
-    const outcome = run.attr(s.to, "outcome");
-    return s.what = asked + " → " + (outcome && outcome !== "ok" ? outcome : run.attached(s.to, "output") ?? "ok").slice(0, 200);
-  }
-
   /** Spans of one row that overlap are drawn on tracks of their own. @param {Span[]} spans */
   stack(spans) {
     /** @type {Map<number, number[]>} */
@@ -278,15 +267,17 @@ export class Layout {
   /** Gives each row its place. @param {number} height what there is */
   place(height) {
     const natural = this.rows.map((r) => r.type === "faults" ? 12 + 14 * r.tracks : r.type === "test" ? 30 : (r.type === "client" ? 34 : 52) + (r.disk ? 16 : 0) + (r.ops ? 15 * r.tracks : 0));
+    const banded = this.rows.reduce((sum, r) => sum + BAND * r.bands.length, 0);
     const fixed = this.rows.reduce((a, r, i) => a + (r.type === "faults" || r.type === "test" ? natural[i] : 0), 0);
     const rest = natural.reduce((a, b) => a + b, 0) - fixed;
-    const stretch = rest > 0 ? Math.min(2.2, Math.max(1, (height - fixed) / rest)) : 1;
+    const stretch = rest > 0 ? Math.min(2.2, Math.max(1, (height - fixed - banded) / rest)) : 1;
     let y = 0;
     this.rows.forEach((r, i) => {
       const big = r.type === "node" || r.type === "client";
       r.y = y;
       r.h = Math.round(natural[i] * (big ? stretch : 1));
       r.line = y + Math.round((r.h + (r.ops ? 15 * r.tracks : 0) - (r.disk ? 18 : 0)) / 2);
+      r.h += BAND * r.bands.length;
       y += r.h;
     });
     this.height = y;

@@ -1,9 +1,9 @@
 // The upper half of the picture: events, and what marks them. The lower half, in draw.js, puts lanes, spans and
 // messages under them.
 
-import { NONE } from "./model.js";
-import { lowerBound } from "./layout.js";
-import { GUTTER, RULER, Surface } from "./surface.js";
+import { NONE, lowerBound } from "./model.js";
+import { said } from "./text.js";
+import { GUTTER, RULER, Surface, rank, widthOf } from "./surface.js";
 
 export class Marks extends Surface {
   /** Many events: how many stand on each lane, column by column. */
@@ -107,7 +107,8 @@ export class Marks extends Surface {
       if (kind === "call" || kind === "return" || kind === "crash" || kind === "restart" || kind === "pause" || kind === "resume" || kind === "start" || kind === "property failed") continue;
       if (text.length > 34) text = text.slice(0, 33) + "…";
       const width = text.length * 5.6;
-      this.label(text, x - 2, this.y(i) + (disk ? 16 : -8), disk ? theme.disk : theme.soft, width + 12, true);
+      this.label(text, x - 2, this.y(i) + (disk ? 16 : -8), disk ? theme.disk : theme.soft, width + 40, true,
+        rank.event);
       next[layout.row[i]][disk] = x + width;
     }
   }
@@ -128,7 +129,7 @@ export class Marks extends Surface {
       }
       switch (kind) {
         case "crash":
-          ctx.strokeStyle = theme.bad;
+          ctx.strokeStyle = theme.fault;
           ctx.lineWidth = 3;
           ctx.beginPath();
           ctx.moveTo(x - 5, y - 6);
@@ -177,9 +178,44 @@ export class Marks extends Surface {
           ctx.lineWidth = 1.5;
           this.line(x, RULER, x, this.h);
           this.diamond(x, y, 8, theme.bad);
-          this.label(run.subject(i), x - 14 - Math.min(260, run.subject(i).length * 5.7), y - 5, theme.bad, 270, true);
+          this.labelBeside(run.subject(i), x, y - 5, theme.bad);
       }
     }
+  }
+
+  /**
+   * Labels a mark on the side that has room.
+   * @param {string} text @param {number} x @param {number} y @param {string} colour
+   */
+  labelBeside(text, x, y, colour) {
+    const width = Math.min(320, widthOf(text.slice(0, 200)) + 1), fitsAfter = x + 14 + width < this.w;
+    this.label(text, fitsAfter ? x + 14 : Math.max(GUTTER, x - 14 - width), y, colour, width, true, rank.wrong);
+  }
+
+  /** Rings what the timeline marks as wrong, and draws its point of no return across all lanes. */
+  story() {
+    const { ctx, theme, run, view } = this;
+    ctx.strokeStyle = theme.bad;
+    ctx.lineWidth = 2;
+    for (const i of view.wrong) {
+      // An operation that is wrong has a red box already.
+      if (i < this.lo || i >= this.hi || this.hidden(i) || view.suspects.has(i)) continue;
+      ctx.beginPath();
+      ctx.arc(this.x(i), this.y(i), 6, 0, 7);
+      ctx.stroke();
+      this.labelBeside(said(run, i), this.x(i), this.y(i) + 19, theme.bad);
+    }
+    const point = view.summary.noReturn, next = point ? point.first - run.first : NONE;
+    if (!run.has(next)) return;
+    // The moment may lie between two events.
+    const before = Math.max(0, next - 1), gap = run.at[next] - run.at[before];
+    const early = gap > 0 ? Math.max(0, run.at[next] - point.at) / gap : 0;
+    const x = this.x(next) - early * (this.x(next) - this.x(before));
+    if (x < GUTTER || x > this.w) return;
+    ctx.setLineDash([9, 5]);
+    this.line(x, RULER, x, this.h);
+    ctx.setLineDash([]);
+    this.labelBeside("point of no return", x, this.h - 6, theme.bad);
   }
 
   hits() {
@@ -214,14 +250,11 @@ export class Marks extends Surface {
 
   selection() {
     const { ctx, theme, view, run } = this;
-    for (const p of view.path) { // the way back to the cause
-      for (let k = 1; k < p.length; k++) {
-        const a = p[k], b = p[k - 1];
-        if ((a < this.lo && b < this.lo) || (a > this.hi && b > this.hi)) continue;
-        ctx.strokeStyle = theme.bad;
-        ctx.lineWidth = 2.5;
-        this.line(this.x(a), this.y(a), this.x(b), this.y(b));
-      }
+    ctx.strokeStyle = theme.past;
+    ctx.lineWidth = 2.5;
+    for (let k = 1; k < view.path.length; k++) { // the way back to the cause
+      const a = view.path[k], b = view.path[k - 1];
+      if (b >= this.lo && a <= this.hi) this.line(this.x(a), this.y(a), this.x(b), this.y(b));
     }
     const i = view.selected;
     if (i === NONE || i >= run.length) return;

@@ -3,9 +3,19 @@
 export const NONE = -1;
 
 /**
- * @typedef {{test?: string, package?: string, seed?: string, again?: string, failure?: string, story?: string}} Meta
+ * @typedef {{story?: string}} Meta
  * @typedef {{event: number, key: string, from: number, size: number}} Attachment
  */
+
+/** The last index in a sorted array whose value is below x, and one. @param {ArrayLike<number>} a @param {number} x */
+export function lowerBound(a, x, lo = 0, hi = a.length) {
+  while (lo < hi) {
+    const mid = (lo + hi) >>> 1;
+    if (a[mid] < x) lo = mid + 1;
+    else hi = mid;
+  }
+  return lo;
+}
 
 /**
  * Reads unsigned varints from a column.
@@ -122,6 +132,7 @@ export class Run {
     this.shape = new Uint16Array(n);
     this.valueFrom = new Uint32Array(n);
     this.values = col.value;
+    this.valueColumn = value;
     this.placeText = new Uint32Array(place ? n : 0); // 1 and a text, or 0
     /** @type {Map<number, number>} */
     this.skews = new Map(); // event to the skew that it changed to
@@ -180,22 +191,45 @@ export class Run {
   /** @param {Object<string, Uint8Array>} col @param {number} count */
   readAttachments(col, count) {
     const c = new Column(col.attached);
-    let event = 0, from = 0;
     this.data = col.data;
-    /** @type {Attachment[]} */
-    this.attachments = [];
-    /** @type {Map<number, Attachment[]>} */
-    this.attachedTo = new Map();
-    for (let i = 0; i < count; i++) {
-      event += c.next();
-      const a = { event: event - this.first, key: this.string(c.next()), from, size: c.next() };
-      from += a.size;
-      this.attachments.push(a);
-      const list = this.attachedTo.get(a.event);
-      if (list) list.push(a);
-      else this.attachedTo.set(a.event, [a]);
+    // There may be as many attachments as events, so they stay in columns too. They are in the order of their events.
+    this.attachedEvent = new Int32Array(count);
+    this.attachedKey = new Uint32Array(count);
+    this.attachedFrom = new Uint32Array(count + 1);
+    for (let k = 0, event = 0; k < count; k++) {
+      this.attachedEvent[k] = (event += c.next()) - this.first;
+      this.attachedKey[k] = c.next();
+      this.attachedFrom[k + 1] = this.attachedFrom[k] + c.next();
     }
+    /** @type {Map<string, Attachment[]>} */
+    this.attachedByKey = new Map();
   }
+
+  /** @param {number} k @returns {Attachment} */
+  attachment(k) {
+    const from = this.attachedFrom[k], size = this.attachedFrom[k + 1] - from;
+    return { event: this.attachedEvent[k], key: this.string(this.attachedKey[k]), from, size };
+  }
+
+  /** The attachments of an event. @param {number} i */
+  attachmentsOf(i) {
+    const all = [];
+    for (let k = lowerBound(this.attachedEvent, i); this.attachedEvent[k] === i; k++) all.push(this.attachment(k));
+    return all;
+  }
+
+  /** All attachments with a key. @param {string} key */
+  attachmentsWith(key) {
+    if (!this.attachedByKey.has(key)) {
+      const all = [];
+      this.attachedKey.forEach((id, k) => { if (this.string(id) === key) all.push(this.attachment(k)); });
+      this.attachedByKey.set(key, all);
+    }
+    return this.attachedByKey.get(key);
+  }
+
+  /** Whether the run has an event with this index. @param {number} i */
+  has(i) { return i >= 0 && i < this.length; }
 
   /** @param {number} id */
   string(id) {
@@ -268,41 +302,58 @@ export class Run {
     return NONE;
   }
 
+  /** Whether the text of some attribute passes a test. @param {number} i @param {(id: number) => boolean} test */
+  hasText(i, test) {
+    const shape = this.shapes[this.shape[i]], column = this.valueColumn;
+    column.at = this.valueFrom[i];
+    for (let a = 0; a < shape.length; a++) {
+      const value = column.next();
+      if (shape[a].text && test(value)) return true;
+    }
+    return false;
+  }
+
   /** @param {Attachment} a */
   bytes(a) { return this.data.subarray(a.from, a.from + a.size); }
 
-  /** An attachment as text, undefined if there is none. @param {number} i @param {string} key */
-  attached(i, key) {
-    const a = this.attachedTo.get(i)?.find((x) => x.key === key);
-    return a && utf8.decode(this.bytes(a));
-  }
+  /** @param {Attachment} a */
+  textOf(a) { return utf8.decode(this.bytes(a)); }
 
   /** The first failed property, NONE if all held. */
   failure() { return this.kind.indexOf(this.kindNumber("property failed")); }
 }
 
-/**
- * Unpacks a run that a page holds as base64 of gzip.
- * @param {string} base64
- */
-export async function unpackRun(base64) {
-  /** @type {Uint8Array} */
-  let packed;
+/** @param {string} base64 @returns {Uint8Array} */
+export function fromBase64(base64) {
   const native = /** @type {any} */ (Uint8Array).fromBase64;
-  if (native) packed = native.call(Uint8Array, base64);
-  else {
-    const s = atob(base64);
-    packed = new Uint8Array(s.length);
-    for (let i = 0; i < s.length; i++) packed[i] = s.charCodeAt(i);
-  }
-  const stream = new Blob([/** @type {any} */ (packed)]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Run(new Uint8Array(await new Response(stream).arrayBuffer()));
+  if (native) return native.call(Uint8Array, base64);
+  const s = atob(base64), bytes = new Uint8Array(s.length);
+  for (let i = 0; i < s.length; i++) bytes[i] = s.charCodeAt(i);
+  return bytes;
 }
 
-/** A time in the units that people read. @param {number} ns */
+/** Unpacks what a page holds as base64 of gzip. @param {string} base64 */
+export function gunzip(base64) {
+  const packed = new Blob([/** @type {any} */ (fromBase64(base64.trim()))]);
+  return new Response(packed.stream().pipeThrough(new DecompressionStream("gzip")));
+}
+
+/** @param {string} base64 */
+export async function unpackRun(base64) { return new Run(new Uint8Array(await gunzip(base64).arrayBuffer())); }
+
+/** A moment of a run as a report in the terminal has it, such as 2.133s or 3h4m5.081s. @param {number} ns */
+export function formatClock(ns, decimals = 3) {
+  const unit = 10 ** (9 - decimals), rounded = Math.round(Math.abs(ns) / unit) * unit;
+  const hours = Math.floor(rounded / 3600e9), minutes = Math.floor(rounded / 60e9) % 60;
+  const large = hours ? `${hours}h${minutes}m` : minutes ? `${minutes}m` : "";
+  return (ns < 0 ? "-" : "") + large + (rounded % 60e9 / 1e9).toFixed(decimals) + "s";
+}
+
+/** A length of time, in a unit that suits it. @param {number} ns */
 export function formatTime(ns, digits = 4) {
   const a = Math.abs(ns);
-  const unit = a < 1e3 ? [1, "ns"] : a < 1e6 ? [1e3, "µs"] : a < 1e9 ? [1e6, "ms"] : a < 60e9 ? [1e9, "s"] : a < 3600e9 ? [60e9, "min"] : [3600e9, "h"];
+  if (a >= 60e9) return formatClock(ns, 0);
+  const unit = a < 1e3 ? [1, "ns"] : a < 1e6 ? [1e3, "µs"] : a < 1e9 ? [1e6, "ms"] : [1e9, "s"];
   return Number((ns / Number(unit[0])).toPrecision(digits)).toLocaleString("en", { maximumFractionDigits: 9, useGrouping: false }) + " " + unit[1];
 }
 

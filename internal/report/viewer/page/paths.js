@@ -16,16 +16,8 @@
  * @typedef {object} Trail
  * @property {string} value @property {string} summary @property {Step[]} steps @property {string} [finding]
  * @property {number} [omitted] @property {Row[]} [rows] @property {string[]} [unread]
- * @typedef {{steps: Step[], omitted?: number}} Index
+ * @typedef {{steps: Step[], omitted?: number, inspections?: number[]}} Index
  */
-
-/** Reads what a script element holds as JSON, packed by gzip. @param {string} id @returns {Promise<any>} */
-export async function unpackJSON(id) {
-  const packed = document.getElementById(id)?.textContent?.trim();
-  if (!packed) return null;
-  const bytes = Uint8Array.from(atob(packed), (c) => c.charCodeAt(0));
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json();
-}
 
 /** What is looked for: "order 18" is its number. @param {string} value */
 const sought = (value) => value.replace(/^[A-Za-z_]+ (?=\d+$)/, "");
@@ -53,11 +45,11 @@ export function pathOf(index, value) {
   const steps = [];
   /** @type {Map<string, Step[]>} */
   const shown = new Map();
-  let count = 0;
-  for (const s of index.steps) {
-    // A request stands for its answer too.
-    if (s.answer && s.reply ? !has(s.reply) || has(s.fields) : !has(s.fields)) continue;
-    count++;
+  // A request stands for its answer too.
+  const all = index.steps.filter((s) => s.answer && s.reply ? has(s.reply) && !has(s.fields) : has(s.fields));
+  const inspections = new Set(index.inspections), others = all.filter((s) => !inspections.has(s.event));
+  const found = others.length ? others : all, count = found.length;
+  for (const s of found) {
     const key = JSON.stringify([s.kind, s.from, s.to, s.text, s.answer ? "" : s.result]);
     const alike = shown.get(key) ?? [];
     if (alike.length >= (s.answer ? 1 : shownAlike)) {
@@ -71,6 +63,10 @@ export function pathOf(index, value) {
   }
   let summary = count ? `${value} was seen ${count === 1 ? "once" : count + " times"}.` :
     `${value} is in no message, file or log line of this page.`;
+  if (count < all.length) {
+    summary += ` That is without ${all.length - count} of the messages that databases exchanged with their own ` +
+      "machines, as when Terrella reads their data.";
+  }
   if (index.omitted) summary += ` The page lacks the last ${index.omitted} messages, writes and log lines.`;
   return { value, summary, steps: steps.slice(0, shownSteps), omitted: Math.max(0, steps.length - shownSteps) };
 }

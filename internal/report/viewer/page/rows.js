@@ -1,6 +1,6 @@
 // The rows that differ from those of a serial order, side by side.
 
-import { el } from "./panel.js";
+import { el } from "./dom.js";
 
 /**
  * @typedef {{name: string, value: string}} RowField

@@ -1,32 +1,24 @@
 // The story of a failure: the few events that matter, on the lanes of their nodes and in a list beside them. If nodes
-// send requests, requests.js draws it instead.
+// send requests, or the events are many, sequence.js draws it instead.
 
-import { formatCount, formatTime } from "./model.js";
-import { el } from "./panel.js";
-import { differingRows } from "./rows.js";
-import { interleavedSteps } from "./interleaving.js";
+import { el, svg } from "./dom.js";
+import { NONE, formatClock, formatCount } from "./model.js";
 import { labels } from "./layout.js";
+import { short } from "./text.js";
+import { chainLabel } from "./chain.js";
+import { clockOf } from "./diagram.js";
+import { stepOfEvent, storyMark } from "./requests.js";
 
 /**
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, goroutine?: string, note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, lead?: string, departure?: string[], events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, lead?: string, departure?: string[],
+ *   events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[],
+ *   interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[],
+ *   twin?: string, contradiction?: string, machines?: Machine[], odds?: {without?: string, fails: number,
+ *   of: number}[], steps?: number, marks?: number[][], span?: number, count?: number,
+ *   followed?: import("./paths.js").Trail}} Story
  */
-
-/** The story in the page, or null. @returns {Story|null} */
-export function readStory() {
-  const packed = document.body.dataset.story;
-  if (!packed) return null;
-  return JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(packed), (c) => c.charCodeAt(0))));
-}
-
-/** @param {string} tag @param {Object<string, any>} props @param {...(Node|string)} children */
-function svg(tag, props = {}, ...children) {
-  const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [k, v] of Object.entries(props)) if (v !== undefined && v !== false) e.setAttribute(k, String(v));
-  e.append(...children);
-  return e;
-}
 
 /** Cuts a text in its middle. @param {string} s @param {number} most */
 export function middle(s, most) {
@@ -53,27 +45,16 @@ function wrap(s, width, most) {
   return [...lines.slice(0, most - 1), lines.slice(most - 1).join(" ")].map((l) => middle(l, width));
 }
 
-/** A time as Go prints it, from a minute on; else in one unit. @param {number} ns @param {number} digits */
-function shown(ns, digits) {
-  if (ns < 60e9) return formatTime(ns, digits);
-  const s = Math.round(ns / 1e6) / 1e3, h = Math.floor(s / 3600), m = Math.floor(s / 60) % 60;
-  return (h ? h + "h" : "") + m + "m" + Number((s % 60).toFixed(Math.max(0, digits - 4))) + "s";
-}
-
 /** The width of a character, about, in pixels of a font's size. */
 const wide = 0.56;
 
-/** What is wrong. @param {Story} s @param {(text: string) => void} copy */
-export function storyHead(s, copy) {
-  const head = el("div", { class: "headline" }, el("h1", {}, s.lead ?? s.headline));
-  if (s.lead) head.append(el("p", { class: "difference" }, s.headline));
-  for (const sentence of [...(s.departure ?? []), s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
-  const events = s.count && formatCount(s.count) + (s.count === 1 ? " event" : " events");
-  const facts = [s.test, s.seed && "seed " + s.seed, events, s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
-  const side = el("div", { class: "meta" });
-  if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
-  side.append(el("div", {}, facts));
-  return el("div", { class: "top" }, head, side);
+/** The height of a band, in pixels. */
+const bandHeight = 16;
+
+/** Returns the sentences that explain a failure. @param {Story} s */
+export function storySentences(s) {
+  const all = [...s.departure ?? [], s.contradiction, s.stuck, ...s.data ?? [], ...s.databases ?? [], s.twin];
+  return all.filter(Boolean).map((sentence) => el("p", { class: "culprit" }, sentence));
 }
 
 /** How often the failure occurs in other schedules. @param {Story} story */
@@ -81,12 +62,6 @@ function storyOdds(story) {
   const rows = (story.odds ?? []).map((o) => el("div", {}, el("span", {}, o.without ? "Without " + o.without : "As it was"), el("b", { class: o.without && o.fails === 0 ? "good" : "" }, `${o.fails} of ${o.of} fail`)));
   return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
 }
-
-/** How often an event occurs in this run and in its twin, if it is told for that. @param {StoryEvent} e */
-export const storyMark = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transaction ? `transaction ${e.transaction}` : e.node && e.goroutine);
-
-/** @param {number} ns */
-export const storyClock = (ns) => shown(ns, 5);
 
 /** The lists that stand beside a picture. @param {Story} story */
 export function storyAside(story) {
@@ -101,25 +76,43 @@ export function storyAside(story) {
 function eventList(heading, events) {
   const rows = events.map((e) => el("li", {},
     el("b", {}, e.node ?? e.goroutine ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
-    el("i", {}, [shown(e.at, 5), storyMark(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
+    el("i", {}, [formatClock(e.at), storyMark(e), e.place, e.caller && "from " + e.caller]
+      .filter(Boolean).join(" · "))));
   return el("div", { class: "code" }, el("h2", {}, heading), el("ul", {}, ...rows));
 }
 
-/** Draws the story into an element. */
+/**
+ * Returns the machines of a story, and after them the nodes that a fault strikes or that expose something.
+ * @param {Story} story @param {import("./contents.js").Summary} run @returns {Machine[]}
+ */
+function machinesOf(story, run) {
+  const machines = story.machines ?? [], end = story.events[story.events.length - 1].at;
+  const names = new Set([...story.events.flatMap((e) => e.nodes ?? []), ...(run.bands ?? []).map((band) => band.node)]);
+  for (const m of machines) names.delete(m.name);
+  const lives = new Map(Object.entries(run.up ?? {}));
+  /** @returns {[number, number][]} */
+  const up = (/** @type {string} */ name) => (lives.get(name) ?? []).map(([from, to]) => [from, to < 0 ? end : to]);
+  return [...machines, ...[...names].map((name) => ({ name, up: up(name) }))];
+}
+
+/** Draws a story as a chart. */
 export class StoryView {
-  /** @param {Story} story @param {HTMLElement} place @param {(event?: number) => void} explore @param {(text: string) => void} copy */
-  constructor(story, place, explore, copy) {
-    this.story = story;
-    this.explore = explore;
-    this.picked = -1;
+  /**
+   * @param {Story} story @param {import("./contents.js").Summary} run
+   * @param {import("./steps.js").Actions} actions @param {HTMLElement[]} beside
+   */
+  constructor(story, run, actions, beside) {
+    this.story = { ...story, machines: machinesOf(story, run) };
+    this.run = run;
+    this.actions = actions;
+    this.clock = clockOf(run);
+    this.steps = story.events.map(stepOfEvent);
+    this.opening = this.picked = NONE;
     this.chart = svg("svg", { role: "img", "aria-label": "The events of the timeline, by time and node; the list beside says the same" });
-    this.stage = el("div", { class: "chart" });
-    this.stage.append(this.chart);
+    this.stage = el("div", { class: "chart" }, this.chart);
     this.list = el("ol", { class: "happened" }, ...story.events.map((e, i) => this.item(e, i)));
-    const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list, ...storyAside(story));
-    place.replaceChildren(storyHead(story, copy), story.rows?.length ? differingRows(story.rows) : "", interleavedSteps(story.interleaving), el("div", { class: "both" }, this.stage, aside), this.foot());
-    place.classList.toggle("onlysteps", Boolean(story.interleaving) && story.events.length === 1 && !story.code?.length);
-    this.draw();
+    const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list, ...beside);
+    this.element = el("div", { class: "whole-diagram" }, el("div", { class: "both" }, this.stage, aside), this.foot());
     new ResizeObserver(() => this.draw()).observe(this.stage);
   }
 
@@ -127,12 +120,14 @@ export class StoryView {
   item(e, i) {
     const who = e.kind === "fault" ? "" : [e.node, ...(e.also ?? [])].filter(Boolean).join(", ");
     const what = el("span", { class: "what" }, who ? el("b", {}, who) : "", who ? " " : "", i === this.story.events.length - 1 && this.story.headline.endsWith(e.text) ? "the test fails" : e.text);
-    const b = el("button", { type: "button", onclick: () => this.pick(i), ondblclick: () => this.explore(e.first) },
-      el("span", { class: "number" + (e.wrong ? " wrong" : e.kind === "fault" ? " fault" : "") }, String(i + 1)), what);
+    const colour = e.wrong || e.kind === "noreturn" ? "wrong" : e.kind === "fault" ? "fault" : "";
+    const b = el("button", { type: "button", onclick: () => this.actions.select(i),
+      ondblclick: () => this.actions.explore(e.first) },
+      el("span", { class: "number " + colour }, String(i + 1)), what);
     if (e.result) what.append(" → ", el("span", { class: e.wrong ? "result wrong" : "result" }, e.result));
     if (e.note) what.append(`: ${e.note}`);
-    const until = e.kind === "fault" && e.until ? " to " + shown(e.until, 5) : "";
-    const when = [shown(e.at, 5) + until, storyMark(e)].filter(Boolean).join(" · ");
+    const until = e.kind === "fault" && e.until ? " to " + this.clock(e.until) : "";
+    const when = [this.clock(e.at) + until, storyMark(e), chainLabel(this.run, e)].filter(Boolean).join(" · ");
     b.append(el("span", { class: "when" }, when, e.place ? el("i", {}, e.place) : ""));
     return el("li", {}, b);
   }
@@ -140,8 +135,7 @@ export class StoryView {
   foot() {
     const key = (/** @type {string} */ c, /** @type {string} */ text) => el("span", {}, el("i", { class: c }), text);
     const legend = el("div", { class: "legend" }, key("runs", "process runs"), key("fault", "fault"), key("synced", "on disk, synced"), key("lost", "lost"), key("wrong", "what is wrong"));
-    const more = el("button", { type: "button", class: "noprint", onclick: () => this.explore() }, `All ${formatCount(this.story.count ?? 0)} events (m)`);
-    return el("div", { class: "foot" }, this.strip(), legend, more);
+    return el("div", { class: "foot" }, this.strip(), legend);
   }
 
   /** The whole run: when something happened on each node. */
@@ -154,21 +148,20 @@ export class StoryView {
     return el("div", { class: "whole" }, "whole run", s);
   }
 
-  /** @param {number} i */
-  pick(i) {
-    this.picked = this.picked === i ? -1 : i;
-    this.list.querySelectorAll("button").forEach((b, n) => b.setAttribute("aria-pressed", String(n === this.picked)));
-    this.draw();
-  }
-
-  /** Goes to the next event of the story. @param {number} by */
-  step(by) {
-    const n = this.story.events.length;
-    this.picked = -1 + ((this.picked + 1 + by + n + 1) % (n + 1));
-    const at = this.picked;
-    this.picked = -1;
-    if (at >= 0) this.pick(at);
-    else this.pick(-1);
+  /** @param {number} selected @param {number[]} matches */
+  mark(selected, matches) {
+    const items = this.list.querySelectorAll("button");
+    items.forEach((item, i) => {
+      item.setAttribute("aria-current", String(i === selected));
+      item.classList.toggle("hit", matches.includes(i));
+    });
+    items[selected]?.scrollIntoView({ block: "nearest" });
+    this.picked = selected;
+    if (!this.chart.firstChild) this.draw();
+    // The chart keeps its elements, because a double click needs the same one twice.
+    for (const e of this.chart.querySelectorAll("[data-step]")) {
+      e.classList.toggle("picked", e.getAttribute("data-step") === String(selected));
+    }
   }
 
   /** Where times are: each event has a column of its own, and time runs evenly between them. */
@@ -186,12 +179,10 @@ export class StoryView {
   }
 
   draw() {
-    const box = this.stage.getBoundingClientRect(), w = Math.max(320, box.width), h = Math.max(200, box.height);
+    const w = Math.max(320, this.stage.clientWidth), h = Math.max(200, this.stage.clientHeight);
     const { events, machines = [] } = this.story;
     const small = w < 800, size = small ? 11 : 13;
-    this.chart.setAttribute("viewBox", `0 0 ${w} ${h}`);
     this.chart.setAttribute("width", String(w));
-    this.chart.setAttribute("height", String(h));
     this.chart.replaceChildren();
     const most = small ? 11 : 16, names = labels(machines.map((m) => m.name), most);
     const left = Math.min(most, Math.max(4, ...names.map((n) => n.length))) * size * 0.66 + 38, right = w - 14;
@@ -200,22 +191,61 @@ export class StoryView {
     const last = events.length - 1;
     const testLane = !machines.some((m) => m.name === events[last].node);
     const units = machines.reduce((n, m) => n + (m.writes?.length ? 1.55 : 1), testLane ? 1 : 0);
-    const unit = (h - axis - 6) / Math.max(1, units);
+    const bandsOf = (/** @type {Machine} */ m) => (this.run.bands ?? []).filter((band) => band.node === m.name);
+    const banded = machines.reduce((sum, m) => sum + bandsOf(m).length * bandHeight, 0);
+    const unit = Math.max(36, (h - axis - 6 - banded) / Math.max(1, units));
+    const height = Math.max(h, Math.floor(axis + 6 + banded + units * unit)); // many lanes make the chart scroll
+    this.chart.setAttribute("viewBox", `0 0 ${w} ${height}`);
+    this.chart.setAttribute("height", String(height));
     /** @type {Map<string, {top: number, y: number, bottom: number, disk: number}>} */
     const lanes = new Map();
     let top = axis;
     machines.forEach((m, i) => {
-      const tall = unit * (m.writes?.length ? 1.55 : 1), y = top + unit * 0.5;
+      const tall = unit * (m.writes?.length ? 1.55 : 1) + bandsOf(m).length * bandHeight, y = top + unit * 0.5;
       lanes.set(m.name, { top, y, bottom: top + tall, disk: top + unit * 1.12 });
       if (i % 2 === 0) this.chart.append(svg("rect", { class: "lane", x: 0, y: top, width: w, height: tall }));
       top += tall;
     });
     if (testLane) lanes.set("", { top, y: top + unit * 0.5, bottom: top + unit, disk: 0 });
-    this.axis(cols, h, size);
+    this.axis(cols, height, size);
+    for (const m of machines) this.bands(bandsOf(m), lanes.get(m.name).bottom, cols, left - 12, right);
     this.faults(cols, lanes, left, right, size);
     machines.forEach((m, i) => this.machine(m, names[i], /** @type {any} */ (lanes.get(m.name)), cols, left, right, size));
     if (testLane) this.chart.append(svg("text", { class: "name", x: 14, y: top + unit * 0.5 + 5, "font-size": size + 1 }, "test"));
-    events.forEach((e, i) => this.event(e, i, lanes, cols, size, unit, right));
+    events.forEach((e, i) => {
+      if (e.kind === "noreturn") this.noReturn(e, i, cols.xs[i], height, size);
+      else this.event(e, i, lanes, cols, size, unit, right);
+    });
+  }
+
+  /**
+   * Draws what a node exposes at the bottom of its lane.
+   * @param {import("./contents.js").Band[]} bands @param {number} bottom @param {ReturnType<StoryView["columns"]>} cols
+   * @param {number} left @param {number} right
+   */
+  bands(bands, bottom, cols, left, right) {
+    const first = this.story.events[0].at, last = this.story.events[this.story.events.length - 1].at;
+    const x = (/** @type {number} */ at) => at < first ? left : at > last ? right : cols.x(at);
+    bands.forEach(({ changes }, k) => changes.forEach((change, n) => {
+      const from = x(change.at), width = x(changes[n + 1]?.at ?? Infinity) - from;
+      if (!change.label || width <= 0) return;
+      const y = bottom - (bands.length - k) * bandHeight - 2, room = Math.floor((width - 8) / (11 * wide));
+      const box = { class: "held shade" + change.shade, x: from, y, width, height: bandHeight - 1 };
+      this.chart.append(svg("rect", box, svg("title", {}, `${change.label}, since ${this.clock(change.at)}`)));
+      if (room < Math.min(4, change.label.length)) return;
+      this.chart.append(svg("text", { class: "held", x: from + 4, y: y + 11, "font-size": 11 },
+        short(change.label, room)));
+    }));
+  }
+
+  /** @param {StoryEvent} e @param {number} i @param {number} x @param {number} height @param {number} size */
+  noReturn(e, i, x, height, size) {
+    const isLate = i >= this.story.events.length / 2;
+    const label = { class: "label wrong", x: x + (isLate ? -15 : 15), y: height - 12, "font-size": size - 1 };
+    this.chart.append(svg("line", { class: "noreturn", x1: x, x2: x, y1: 42, y2: height }),
+      svg("text", { ...label, "text-anchor": isLate ? "end" : "start" }, chainLabel(this.run, e),
+        svg("title", {}, e.text)));
+    this.badge(i, x, height - 16, "wrong");
   }
 
   /** @param {ReturnType<StoryView["columns"]>} cols @param {number} h @param {number} size */
@@ -223,16 +253,16 @@ export class StoryView {
     const { events } = this.story;
     const room = Math.floor(cols.step / (size * 0.62));
     events.forEach((e, i) => {
-      const x = cols.xs[i], g = svg("g", { class: this.picked === i ? "tick picked" : "tick" });
+      const x = cols.xs[i], g = svg("g", { class: this.picked === i ? "tick picked" : "tick", "data-step": i });
       g.append(svg("line", { x1: x, x2: x, y1: 42, y2: h }));
-      let text = shown(e.at, 4);
-      for (let d = 3; text.length > room && d > 1; d--) text = shown(e.at, d);
+      let text = this.clock(e.at);
+      for (let decimals = 2; text.length > room && decimals >= 0; decimals--) text = formatClock(e.at, decimals);
       g.append(svg("text", { x, y: 18, "text-anchor": "middle", "font-size": size - 1 }, text));
       this.chart.append(g);
       const more = e.between ?? 0, from = i ? cols.xs[i - 1] : Math.max(cols.xs[0] - cols.step, 0);
       if (!more || cols.step < 46) return;
       const fold = svg("text", { class: "fold", x: (from + x) / 2, y: 36, "text-anchor": "middle", "font-size": 10 }, `+ ${formatCount(more)}`, svg("title", {}, `${formatCount(more)} requests and other things happened here. Click to see them.`));
-      fold.addEventListener("click", () => this.explore(i ? events[i - 1].last : e.first));
+      fold.addEventListener("click", () => this.actions.explore(i ? events[i - 1].last : e.first));
       this.chart.append(fold);
     });
   }
@@ -284,14 +314,17 @@ export class StoryView {
       if (x > right - 12) break;
       free = x + 15;
       const what = d.bytes ? `${formatCount(d.bytes)} bytes to ${d.file}` : `new name ${d.file}`;
-      this.chart.append(svg("rect", { class: "data " + d.state.replace(" ", "-"), x, y: lane.disk - 6, width: 12, height: 12, rx: 2 }, svg("title", {}, `${shown(d.at, 7)}: ${what}, ${d.state}`)));
+      this.chart.append(svg("rect", { class: "data " + d.state.replace(" ", "-"), x, y: lane.disk - 6, width: 12,
+        height: 12, rx: 2 }, svg("title", {}, `${formatClock(d.at, 6)}: ${what}, ${d.state}`)));
     }
   }
 
   /** @param {number} i @param {number} x @param {number} y @param {string} kind */
   badge(i, x, y, kind) {
     const g = svg("g", { class: `badge ${kind}${this.picked === i ? " picked" : ""}`, tabindex: "-1" }, svg("circle", { cx: x, cy: y, r: 10 }), svg("text", { x, y: y + 4, "text-anchor": "middle", "font-size": 12 }, String(i + 1)));
-    g.addEventListener("click", () => this.pick(i));
+    g.setAttribute("data-step", String(i));
+    g.addEventListener("click", () => this.actions.select(i));
+    g.addEventListener("dblclick", () => this.actions.explore(this.steps[i].event));
     this.chart.append(g);
   }
 

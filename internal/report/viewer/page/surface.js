@@ -8,14 +8,29 @@ export const MESSAGES = 500, FEW = 220; // messages drawn at most, and where the
 export const font = 'system-ui, -apple-system, "Segoe UI", "Noto Sans", "DejaVu Sans", sans-serif';
 export const mono = 'ui-monospace, "DejaVu Sans Mono", monospace';
 
-/** @typedef {Object<string, string>} Theme */
+/**
+ * @typedef {Object<string, string>} Theme
+ * @typedef {{text: string, x: number, y: number, colour: string, room: number, halo: boolean, rank: number}} Label
+ */
+
+/** Where labels would overlap, the one with the higher rank is drawn. */
+export const rank = { message: 0, event: 1, mark: 2, span: 3, wrong: 4, number: 5 };
+
+const labelFont = "11px " + font, labelHeight = 12;
+const ruler = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d"));
+ruler.font = labelFont;
+
+/** The width of a label, in pixels. @param {string} text */
+export const widthOf = (text) => ruler.measureText(text).width;
 
 /** The colours of the page. @returns {Theme} */
 export function readTheme() {
   const style = getComputedStyle(document.documentElement);
   /** @type {Theme} */
   const t = {};
-  for (const k of ["bg", "panel", "edge", "ink", "soft", "faint", "lane", "line", "msg", "quiet", "loss", "fault", "faultbg", "disk", "op", "opbg", "good", "bad", "past", "future", "hit", "select", "down"])
+  for (const k of ["bg", "panel", "edge", "ink", "soft", "faint", "lane", "line", "msg", "quiet", "loss", "fault",
+    "faultbg", "disk", "op", "opbg", "good", "bad", "past", "future", "hit", "select", "down",
+    "shade0", "shade1", "shade2", "shade3", "shade4", "shade5", "shade6"])
     t[k] = style.getPropertyValue("--" + k).trim();
   return t;
 }
@@ -34,7 +49,7 @@ export class Surface {
     this.lo = this.layout.eventAt(view.left);
     this.hi = this.layout.eventAt(view.left + (w - GUTTER) / view.scale);
     this.top = RULER - view.scrollTop;
-    /** Places and widths of the labels of messages. @type {number[][]} */
+    /** The labels that wait to be drawn. @type {Label[]} */
     this.labels = [];
     this.drawn = { events: 0, messages: 0, lost: 0, labels: 0, detailed: this.hi - this.lo <= DETAIL };
   }
@@ -56,22 +71,39 @@ export class Surface {
     this.ctx.stroke();
   }
 
-  /** A text that is cut to fit. @param {string} text @param {number} x @param {number} y @param {string} colour @param {number} room */
-  label(text, x, y, colour, room, halo = false) {
-    if (room < 18 || x > this.w) return;
+  /**
+   * Asks for a text, which is cut to fit. All labels are drawn at the end, so that none covers another.
+   * @param {string} text @param {number} x @param {number} y @param {string} colour @param {number} room
+   */
+  label(text, x, y, colour, room, halo = false, importance = halo ? rank.mark : rank.span) {
+    if (room < 18 || x > this.w || x < GUTTER || y < 0 || y > this.h + labelHeight) return;
+    this.labels.push({ text: text.slice(0, 200), x, y, colour, room, halo, rank: importance });
+  }
+
+  drawLabels() {
     const { ctx } = this;
-    ctx.font = "11px " + font;
-    const most = Math.floor(room / 5.6);
-    if (text.length > most) text = text.slice(0, Math.max(1, most - 1)) + "…";
-    if (halo) {
-      ctx.strokeStyle = this.theme.bg;
-      ctx.lineWidth = 3;
-      ctx.lineJoin = "round";
-      ctx.strokeText(text, x, y);
+    /** @type {{x: number, y: number, end: number}[]} */
+    const taken = [];
+    ctx.font = labelFont;
+    ctx.strokeStyle = this.theme.bg;
+    ctx.lineWidth = 3;
+    ctx.lineJoin = "round";
+    for (const { text, x, y, colour, room, halo } of this.labels.sort((a, b) => b.rank - a.rank)) {
+      let free = Math.min(room, this.w - x);
+      for (const t of taken) if (Math.abs(t.y - y) < labelHeight && t.end + 3 > x) free = Math.min(free, t.x - x - 4);
+      let fitted = text, width = free > 0 ? widthOf(text) : Infinity;
+      for (let length = text.length; width > free && length > 4;) {
+        length = Math.min(length - 1, Math.floor(length * free / width));
+        fitted = text.slice(0, Math.max(4, length)) + "…";
+        width = widthOf(fitted);
+      }
+      if (width > free) continue;
+      if (halo) ctx.strokeText(fitted, x, y);
+      ctx.fillStyle = colour;
+      ctx.fillText(fitted, x, y);
+      taken.push({ x, y, end: x + width });
     }
-    ctx.fillStyle = colour;
-    ctx.fillText(text, x, y);
-    this.drawn.labels++;
+    this.drawn.labels = taken.length;
   }
 
   /** Whether something is to stand back: what is picked has no relation to it. @param {number} i */

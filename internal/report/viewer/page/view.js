@@ -1,7 +1,9 @@
 // One run on a canvas: what part of it is in view, what is picked, and how the hand moves it.
 
-import { NONE } from "./model.js";
-import { Layout, lowerBound } from "./layout.js";
+import { NONE, formatClock, lowerBound } from "./model.js";
+import { BAND, Layout } from "./layout.js";
+import { coneOf, whyPath } from "./causality.js";
+import { parseAmount } from "./query.js";
 import { Painter } from "./draw.js";
 import { GUTTER, RULER } from "./surface.js";
 
@@ -9,25 +11,33 @@ const nothing = new Int32Array(0);
 
 export class View {
   /**
-   * @param {import("./model.js").Run} run @param {HTMLCanvasElement} canvas @param {HTMLCanvasElement} mini
+   * @param {import("./model.js").Run} run @param {import("./contents.js").Summary} summary
+   * @param {HTMLCanvasElement} canvas @param {HTMLCanvasElement} mini
    * @param {{theme: () => import("./surface.js").Theme, pick: (i: number) => void, hover: (i: number, x: number, y: number, name: string) => void, moved: () => void}} page
    */
-  constructor(run, canvas, mini, page) {
+  constructor(run, summary, canvas, mini, page) {
     this.run = run;
+    this.summary = summary;
     this.canvas = canvas;
     this.mini = mini;
     /** @type {HTMLElement} */
     this.pane = canvas;
     this.page = page;
-    this.layout = new Layout(run);
+    this.layout = new Layout(run, summary.bands ?? []);
+    this.layoutKey = JSON.stringify(["warp", "all", null, ""]); // the axis and the filter that the layout has
+    this.shownRange = ""; // the range of the state that is in view
     this.left = 0; // place on the axis at the left edge
     this.scale = 1; // pixels a unit of the axis
     this.scrollTop = 0;
     this.selected = NONE;
     /** @type {import("./causality.js").Cone|null} */
     this.cone = null;
-    /** @type {number[][]} */
+    /** The selected event, and then its causes. @type {number[]} */
     this.path = [];
+    /** The events of the timeline. @type {number[]} */
+    this.told = [];
+    /** The events that the timeline marks as wrong. @type {number[]} */
+    this.wrong = [];
     /** @type {Int32Array} */
     this.hits = nothing;
     /** @type {Int32Array} */
@@ -45,25 +55,86 @@ export class View {
     this.width = this.height = 0;
     this.listen();
     new ResizeObserver(() => this.resize()).observe(canvas);
-    this.resize();
   }
 
+  /** Fits the picture to its element. The same events stay in view. */
   resize() {
     const dpr = devicePixelRatio || 1;
     const { clientWidth: w, clientHeight: h } = this.canvas;
-    if (w === 0 || h === 0) return;
-    const first = this.width === 0;
+    const fits = w === this.width && h === this.height && this.canvas.width === Math.round(w * dpr);
+    if (w === 0 || h === 0 || fits) return;
+    const span = this.width ? this.span : this.layout.end;
     this.width = w;
     this.height = h;
+    this.scale = Math.max(50, w - GUTTER) / span;
     for (const c of [this.canvas, this.mini]) {
       c.width = Math.round(c.clientWidth * dpr);
       c.height = Math.round(c.clientHeight * dpr);
     }
     this.layout.place(h - RULER);
+    this.shownRange = "";
     this.miniStale = true;
-    if (first) this.showAll();
     this.clamp();
     this.draw();
+  }
+
+  /** @param {number} i may be NONE. */
+  select(i) {
+    if (i === this.selected) return;
+    this.selected = i;
+    this.cone = i === NONE ? null : coneOf(this.run, i);
+    this.path = i === NONE ? [] : whyPath(this.run, i).map((p) => p.event);
+    this.draw();
+  }
+
+  /** @param {Int32Array} hits @param {boolean} beside */
+  setMarks(hits, beside) {
+    if (hits === this.hits && beside === this.beside) return;
+    this.hits = hits;
+    this.beside = beside;
+    this.miniStale = true;
+    this.draw();
+  }
+
+  /**
+   * Returns what is in view, such as "300~0.5,412,80". That has the two edges, each as the number of an event and how
+   * far after that event it lies on the axis. The last part is how far the lanes are scrolled, if they are.
+   */
+  range() {
+    const { pos } = this.layout;
+    if (!pos.length) return "";
+    const edge = (/** @type {number} */ place) => {
+      const i = Math.max(0, lowerBound(pos, place + 1e-6) - 1), offset = Number((place - pos[i]).toFixed(3));
+      return this.run.first + i + (offset ? "~" + offset : "");
+    };
+    const scrolled = Math.round(this.scrollTop);
+    return [edge(this.left), edge(this.left + this.span), ...scrolled ? [scrolled] : []].join(",");
+  }
+
+  /**
+   * Shows a range, and reports whether it is one. An edge may also be a time, as in "2s,2.5s".
+   * @param {string} range
+   */
+  setRange(range) {
+    const { run, layout: { pos } } = this, [from = "", to = "", scrolled] = range.split(",");
+    const place = (/** @type {string} */ edge) => {
+      const m = /^(\d+)(?:~(-?[\d.]+))?$/.exec(edge);
+      let i = NaN;
+      try {
+        i = m ? Number(m[1]) - run.first : lowerBound(run.at, parseAmount(edge, "t"));
+      } catch { /* it is no time either */ }
+      i = Math.max(0, Math.min(run.length - 1, i));
+      return Math.min(pos[i] + Number(m?.[2] ?? 0), pos[i + 1] ?? Infinity); // another axis may have less room there
+    };
+    const left = place(from), right = place(to);
+    if (!(left < right)) return false;
+    this.left = left;
+    this.scale = Math.max(50, this.width - GUTTER) / (right - left);
+    this.scrollTop = Number(scrolled) || 0;
+    this.shownRange = range;
+    this.clamp();
+    this.draw();
+    return true;
   }
 
   draw() {
@@ -120,6 +191,7 @@ export class View {
       mark(layout.drops, theme.loss, h - 5, h - 1);
       mark(layout.salient.filter((i) => run.kindName(i) === "property failed"), theme.bad, 0, h);
       mark(layout.spans.fault.map((s) => s.from), theme.fault, 0, 5);
+      if (this.summary.noReturn) mark([this.summary.noReturn.first - run.first], theme.bad, 0, h);
       mark(this.hits, theme.hit, 0, 7);
       if (this.beside) mark(this.only, theme.loss, 0, 5);
       c.fillStyle = theme.soft;
@@ -145,6 +217,12 @@ export class View {
 
   showAll() { this.showRange(0, this.layout.end); }
 
+  /** Shows the events from one to another, with a margin. @param {number} from @param {number} to */
+  showEvents(from, to) {
+    const { pos } = this.layout;
+    this.showRange(pos[from], pos[to] + Math.max(1, (pos[to] - pos[from]) * 0.09));
+  }
+
   /** @param {number} from @param {number} to places on the axis */
   showRange(from, to) {
     const room = Math.max(50, this.width - GUTTER);
@@ -160,7 +238,7 @@ export class View {
   reveal(i) {
     const p = this.layout.pos[i];
     const x = (p - this.left) * this.scale, room = this.width - GUTTER;
-    if (x < 60 || x > room - 60) this.left = p - this.span * (x < 60 ? 0.3 : 0.7);
+    if (x < 12 || x > room - 12) this.left = p - this.span * (x < 12 ? 0.3 : 0.7);
     const y = this.layout.yOf(i) - this.scrollTop;
     if (y < 30) this.scrollTop = this.layout.yOf(i) - 40;
     else if (y > this.height - RULER - 30) this.scrollTop = this.layout.yOf(i) - this.height + RULER + 50;
@@ -215,27 +293,29 @@ export class View {
     this.scrollTop += pixels;
     this.clamp();
     this.draw();
-  }
-
-  /** Changes the axis or what is shown, and keeps what was in the middle there.
-   * @param {import("./layout.js").Axis} axis @param {((i: number) => boolean)|null} shown */
-  setAxis(axis, shown) {
-    const middle = this.selectedX() !== undefined ? this.selected : Math.min(this.run.length - 1, this.layout.eventAt(this.left + this.span / 2));
-    const part = this.span / this.layout.end;
-    this.layout.setAxis(axis, shown);
-    this.miniStale = true;
-    this.scale = (this.width - GUTTER) / Math.max(4, (shown ? 1.03 : part) * this.layout.end);
-    this.left = this.run.length ? this.layout.pos[middle] - this.span / 2 : 0;
-    this.clamp();
-    this.draw();
     this.page.moved();
   }
 
-  /** The whole name of the row whose label is there, if the label is only a part of it. @param {number} x @param {number} y */
+  /**
+   * Changes the axis or what is shown. The view then needs a range again.
+   * @param {import("./layout.js").Axis} axis @param {((i: number) => boolean)|null} shown
+   */
+  setAxis(axis, shown) {
+    this.layout.setAxis(axis, shown);
+    this.miniStale = true;
+    this.shownRange = "";
+  }
+
+  /** The whole text of the band, or of the row's cut name, that is at a point. @param {number} x @param {number} y */
   nameAt(x, y) {
     const top = y - RULER + this.scrollTop;
-    const row = x < GUTTER && y > RULER && this.layout.rows.find((r) => r.y <= top && top < r.y + r.h);
-    return row && row.label !== row.name ? row.name : "";
+    const row = y > RULER && this.layout.rows.find((r) => r.y <= top && top < r.y + r.h);
+    if (!row) return "";
+    if (x < GUTTER) return row.label === row.name ? "" : row.name;
+    const band = row.bands[row.bands.length - Math.ceil((row.y + row.h - top) / BAND)];
+    const after = this.run.first + this.layout.eventAt(this.left + (x - GUTTER) / this.scale);
+    const change = band?.changes.findLast((c) => c.event < after);
+    return change?.label ? `${row.name}: ${change.label}, since ${formatClock(change.at, 6)}` : "";
   }
 
   /** The event nearest to a point, NONE if none is near. @param {number} x @param {number} y */

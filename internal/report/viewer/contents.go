@@ -1,0 +1,109 @@
+package viewer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/report/explain/action"
+	"github.com/terrella-go/terrella/internal/report/explain/follow"
+	"github.com/terrella-go/terrella/internal/report/explain/story"
+	"github.com/terrella-go/terrella/internal/world/trace"
+)
+
+// The contents of a page are all that its first screen needs, which is drawn before the runs are unpacked. The file
+// page/contents.js has the same types.
+type contents struct {
+	// Story is that of the first run. It is nil if that run did not fail, or if two runs are compared.
+	Story *story.Story `json:"story,omitempty"`
+	// Asked is the trail that the page opens on, if its user has asked for one.
+	Asked    *follow.Trail `json:"asked,omitempty"`
+	Runs     []summary     `json:"runs"`
+	Both     bool          `json:"both,omitempty"`
+	Overview string        `json:"overview,omitempty"`
+}
+
+// A summary is what all screens show of a run.
+type summary struct {
+	Name  string `json:"name"`
+	Test  string `json:"test,omitempty"`
+	Seed  string `json:"seed,omitempty"`
+	Again string `json:"again,omitempty"`
+	// Headline says what went wrong. It is empty if nothing did.
+	Headline string `json:"headline,omitempty"`
+	// Count is the number of events, and Span the time of the last.
+	Count int           `json:"count"`
+	Span  time.Duration `json:"span"`
+	// Chain has the faults that began before the failure. In a minimized run, the failure needs each of them.
+	Chain []story.Event `json:"chain,omitempty"`
+	// NoReturn is the story's point of no return, or nil.
+	NoReturn *story.Event `json:"noReturn,omitempty"`
+	Bands    []band       `json:"bands,omitempty"`
+	// Up has the times in which a process ran on each node.
+	Up map[string][][2]time.Duration `json:"up,omitempty"`
+}
+
+// noReturn is the kind of the event from which on a failure was bound to happen.
+const noReturn story.Kind = "noreturn"
+
+// maxHeadline is in characters.
+const maxHeadline = 300
+
+// summarize returns the summary of a run. Its story may be nil.
+func summarize(name string, h *action.History, told *story.Story) summary {
+	run := h.Run
+	s := summary{
+		Name: name, Test: run.Test, Seed: run.Seed, Again: run.Again, Headline: headlineOf(run),
+		Count: len(run.Events), Span: h.End, Bands: bandsOf(run), Up: h.Up,
+	}
+	failed := run.Failed()
+	for _, fault := range h.All(action.Fault) {
+		if failed == nil || fault.Event < failed.Number {
+			s.Chain = append(s.Chain, story.Describe(fault, h.End))
+		}
+	}
+	if told == nil {
+		return s
+	}
+	s.Headline, s.Again = told.Headline, cmp.Or(told.Again, s.Again)
+	if i := slices.IndexFunc(told.Events, func(e story.Event) bool { return e.Kind == noReturn }); i >= 0 {
+		point := told.Events[i]
+		if next := run.At(point.First); next == nil || next.At < point.At { // the page needs the event that follows it
+			point.First = h.EventAt(point.At)
+		}
+		point.Last = point.First
+		s.NoReturn = &point
+	}
+	return s
+}
+
+// headlineOf returns the first line of a run's failure, or "" if it has none.
+func headlineOf(run *trace.Run) string {
+	message := run.Failure
+	if failed := run.Failed(); message == "" && failed != nil {
+		if message = failed.Attr("message").Text; message != failed.Subject {
+			message = failed.Subject + ": " + message
+		}
+	}
+	return source.Shorten(strings.TrimRight(source.FirstLine(message), ": "), maxHeadline, maxHeadline/4)
+}
+
+// An index is where the page finds the path of any value in its first run.
+type index struct {
+	*follow.Index
+	// Inspections are the events of the messages that databases exchange with their own nodes. That is how Terrella
+	// reads their data, so these messages carry all values and explain none.
+	Inspections []uint64 `json:"inspections,omitempty"`
+}
+
+func indexOf(run *trace.Run) index {
+	all := index{Index: follow.NewIndex(run)}
+	for _, m := range run.Messages {
+		if m.From == m.To && slices.Contains([]string{"postgres", "mysql", "mongodb", "redis"}, m.Protocol) {
+			all.Inspections = append(all.Inspections, m.First)
+		}
+	}
+	return all
+}
