@@ -19,7 +19,6 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
-	"github.com/terrella-go/terrella/internal/report"
 	"github.com/terrella-go/terrella/internal/report/overview"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -41,7 +40,8 @@ func (s *testSearch) writeOverview() {
 		if explained := s.explainFinding(e, i); explained.Story != nil {
 			e.Page = fmt.Sprintf("finding-%d.html", i+1)
 			e.Report = outside.Lines(explained.Story.Summary())
-			err = errors.Join(err, report.WriteRuns(filepath.Join(dir, e.Page), explained.Run))
+			page := overview.FindingPage(i+1, explained.Run)
+			err = errors.Join(err, wholefile.WriteBy(filepath.Join(dir, e.Page), page.Write))
 			if !e.Known {
 				annotations = append(annotations, s.annotation(e, explained.Story.Place))
 			}
@@ -50,7 +50,7 @@ func (s *testSearch) writeOverview() {
 		}
 		t.Entries = append(t.Entries, e)
 	}
-	page := filepath.Join(dir, "index.html")
+	page := filepath.Join(dir, overview.IndexFile)
 	err = errors.Join(err, wholefile.WriteBy(page, t.WritePage))
 	if summary := os.Getenv(github.SummaryVariable); summary != "" {
 		err = errors.Join(err, github.AppendSummary(summary, t.Markdown))
@@ -82,7 +82,7 @@ func (s *testSearch) writeInterimOverview() {
 	}
 	t, dir := s.newOverview()
 	t.IsUnfinished, t.Entries = true, s.overviewEntries()
-	_ = wholefile.WriteBy(filepath.Join(dir, "index.html"), t.WritePage) // writeOverview reports any error
+	_ = wholefile.WriteBy(filepath.Join(dir, overview.IndexFile), t.WritePage) // writeOverview reports any error
 }
 
 // comparison returns what a test with workload.Serial compares, or nil for any other test.
