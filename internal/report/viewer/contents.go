@@ -37,16 +37,15 @@ type summary struct {
 	Count int           `json:"count"`
 	Span  time.Duration `json:"span"`
 	// Chain has the faults that began before the failure. In a minimized run, the failure needs each of them.
+	// Links is the highest number that one of them has.
 	Chain []story.Event `json:"chain,omitempty"`
+	Links int           `json:"links,omitempty"`
 	// NoReturn is the story's point of no return, or nil.
 	NoReturn *story.Event `json:"noReturn,omitempty"`
 	Bands    []band       `json:"bands,omitempty"`
 	// Up has the times in which a process ran on each node.
 	Up map[string][][2]time.Duration `json:"up,omitempty"`
 }
-
-// noReturn is the kind of the event from which on a failure was bound to happen.
-const noReturn story.Kind = "noreturn"
 
 // maxHeadline is in characters.
 const maxHeadline = 300
@@ -64,11 +63,13 @@ func summarize(name string, h *action.History, told *story.Story) summary {
 			s.Chain = append(s.Chain, story.Describe(fault, h.End))
 		}
 	}
+	s.Links = numberLinks(s.Chain, told)
 	if told == nil {
 		return s
 	}
 	s.Headline, s.Again = told.Headline, cmp.Or(told.Again, s.Again)
-	if i := slices.IndexFunc(told.Events, func(e story.Event) bool { return e.Kind == noReturn }); i >= 0 {
+	isNoReturn := func(e story.Event) bool { return e.Kind == story.PointOfNoReturn }
+	if i := slices.IndexFunc(told.Events, isNoReturn); i >= 0 {
 		point := told.Events[i]
 		if next := run.At(point.First); next == nil || next.At < point.At { // the page needs the event that follows it
 			point.First = h.EventAt(point.At)
@@ -77,6 +78,27 @@ func summarize(name string, h *action.History, told *story.Story) summary {
 		s.NoReturn = &point
 	}
 	return s
+}
+
+// numberLinks gives faults the numbers that they have in a story, which may be nil. If the story numbers none, it
+// counts all faults, unless there is only one. It returns the highest number.
+func numberLinks(chain []story.Event, told *story.Story) (highest int) {
+	numbers := make(map[uint64]int)
+	if told != nil {
+		for _, e := range told.Events {
+			if e.Kind == story.Fault && e.Link > 0 {
+				numbers[e.First] = e.Link
+			}
+		}
+	}
+	for i := range chain {
+		chain[i].Link = numbers[chain[i].First]
+		if len(numbers) == 0 && len(chain) > 1 {
+			chain[i].Link = i + 1
+		}
+		highest = max(highest, chain[i].Link)
+	}
+	return highest
 }
 
 // headlineOf returns the first line of a run's failure, or "" if it has none.

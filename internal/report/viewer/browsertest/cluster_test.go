@@ -20,7 +20,7 @@ func twoLeaders(t *testing.T, withRequests bool) *trace.Run {
 	first := slices.IndexFunc(told.Events, func(e story.Event) bool { return e.Kind == story.Fault })
 	told.Events = slices.Delete(told.Events, first, first+1)
 	told.Events = slices.DeleteFunc(told.Events, func(e story.Event) bool { return e.Peer != "" && !withRequests })
-	point := story.Event{Kind: "noreturn", At: noReturnAt, Text: "the damage is done <b>here</b>"}
+	point := story.Event{Kind: story.PointOfNoReturn, At: noReturnAt, Text: "the damage is done <b>here</b>"}
 	told.Events = slices.Insert(told.Events, len(told.Events)-1, point)
 	told.Keep(run)
 	return run

@@ -34,8 +34,8 @@ export function withChain(items, run, convert) {
  * Returns words such as "fault 2 of 3" for a link of the chain, and else "".
  * @param {Summary} run @param {Timed} item
  */
-export function chainLabel({ chain = [] }, item) {
+export function chainLabel({ chain = [], links }, item) {
   if (item.kind === "noreturn") return "point of no return";
-  const at = item.kind === "fault" ? chain.findIndex((fault) => fault.first === numberOf(item)) : -1;
-  return at < 0 || chain.length < 2 ? "" : `fault ${at + 1} of ${chain.length}`;
+  const link = item.kind === "fault" && chain.find((fault) => fault.first === numberOf(item))?.link;
+  return link ? `fault ${link} of ${links}` : "";
 }

@@ -8,7 +8,7 @@
  * @property {string} name @property {string} [test] @property {string} [seed] @property {string} [again]
  * @property {string} [headline] @property {number} count @property {number} span
  * @property {StoryEvent[]} [chain] @property {StoryEvent} [noReturn] @property {Band[]} [bands]
- * @property {Object<string, [number, number][]>} [up]
+ * @property {number} [links] @property {Object<string, [number, number][]>} [up]
  * @typedef {object} Contents
  * @property {import("./story.js").Story} [story] @property {import("./paths.js").Trail} [asked]
  * @property {Summary[]} runs @property {boolean} [both] @property {string} [overview]

@@ -93,13 +93,13 @@ export class Painter extends Marks {
   }
 
   /**
-   * A fault of the chain always has its number. Its words take what room there is.
+   * The number of a fault is always drawn. Its words take what room there is.
    * @param {import("./layout.js").Span} s @param {number} x @param {number} y
    */
   faultLabel(s, x, y) {
-    const { chain = [] } = this.view.summary, { theme, run } = this;
-    const link = chain.length > 1 ? chain.findIndex((fault) => fault.first === run.first + s.event) : -1;
-    const number = link < 0 ? "" : `${link + 1}/${chain.length}`;
+    const { chain = [], links } = this.view.summary, { theme, run } = this;
+    const link = chain.find((fault) => fault.first === run.first + s.event)?.link;
+    const number = link ? `${link}/${links}` : "";
     if (number) this.label(number, x, y, theme.ink, 60, true, rank.number);
     this.label(said(run, s.event) || s.what, x + (number ? widthOf(number) + 5 : 0), y, theme.fault, 420, true,
       rank.span);

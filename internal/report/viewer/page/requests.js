@@ -10,7 +10,7 @@ export const isEvent = (step) => !betweenEvents.has(step.kind);
 
 /** How often an event occurs in this run and in its twin, if it is told for that. @param {StoryEvent} e */
 export function storyMark(e) {
-  if (e.counts) return `${e.counts[0]} vs ${e.counts[1]}`;
+  if (e.counts) return `${e.counts[0]} vs ${e.counts[1]}` + (e.link ? ` without fault ${e.link}` : "");
   return e.transaction ? `transaction ${e.transaction}` : e.node && e.goroutine;
 }
 
