@@ -88,7 +88,8 @@ func TestArtifacts(t *testing.T) {
 	out := t.TempDir()
 	got := call{dir: filepath.Join("testdata", "worlds"), args: []string{"test", "-count=1", "-run", "TestProperty", "-sim.dir=", "-artifacts", "-outputdir=" + out, "."}}.run(t)
 	got.want(t, 1, "run.html")
-	pages, err := filepath.Glob(filepath.Join(out, "_artifacts", "*", "run.html"))
+	const pkg = "cmd/terrella/internal/clitest/testdata/worlds"
+	pages, err := filepath.Glob(filepath.Join(out, "_artifacts", pkg, "TestProperty", "*", "run.html"))
 	if err != nil || len(pages) != 1 {
 		t.Fatalf("pages %v, %v", pages, err)
 	}
