@@ -4,7 +4,6 @@ import (
 	"context"
 	"os"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 
@@ -32,32 +31,14 @@ func shelf(w *sim.World) {
 }
 
 func TestReportShowsWhatAnEarlierFaultHasChanged(t *testing.T) {
-	report, f := minimizedIn(t, shelf)
+	report, _ := minimizedIn(t, shelf)
 	for _, line := range []string{
 		`fault 1 +shelf gets SIGKILL`,
 		`1 vs 0 without fault 1 +shelf +runs .os.WriteFile\("gave-up"`,
-		`no return +the damage is done`,
 		`fault 2 +shelf gets SIG`,
 	} {
 		if !regexp.MustCompile(line).MatchString(report) {
 			t.Errorf("the report lacks %s:\n%s", line, report)
 		}
-	}
-	if p := f.NoReturn; p == nil || time.Duration(p.After.From) > 2*time.Second || p.Before.Fails >= p.After.Fails {
-		t.Errorf("the point of no return is %+v; want it at the first fault, which comes after a second", p)
-	}
-}
-
-// Any two restarts fail this world, so no moment is more to blame than another.
-func TestReportHasNoPointOfNoReturnWithoutAJump(t *testing.T) {
-	report, f := minimizedIn(t, func(w *sim.World) {
-		n := w.Node("a", func(context.Context, *sim.Node) error { select {} })
-		w.Inject(sim.Plan{"kill a at 1s for 1ms", "kill a at 20s for 1ms"})
-		if w.Run(30 * time.Second); n.Incarnation() > 1 {
-			w.Error("too many restarts")
-		}
-	})
-	if f.NoReturn != nil || strings.Contains(report, "no return") || !strings.Contains(report, "fault 2") {
-		t.Errorf("the report says:\n%s", report)
 	}
 }

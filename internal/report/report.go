@@ -5,7 +5,6 @@ package report
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -152,15 +151,6 @@ func Known(f *plan.File) (k story.Known) {
 		k.Odds = append(k.Odds, story.Odds(o))
 	}
 	return k
-}
-
-// NoReturn returns a point of no return as a story takes it. It may be nil.
-func NoReturn(p *plan.NoReturn) *story.NoReturn {
-	if p == nil {
-		return nil
-	}
-	convert := func(f plan.Futures) story.Futures { return story.Futures{From: time.Duration(f.From), Fails: f.Fails, Of: f.Of} }
-	return &story.NoReturn{Before: convert(p.Before), After: convert(p.After)}
 }
 
 // Still says that a stage of the work on a failure goes on, and how far minimizing has come.

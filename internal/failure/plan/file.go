@@ -74,9 +74,7 @@ type File struct {
 	Odds []Odds `json:"odds,omitempty"`
 	// Twin is the similar run that passes, with which the report has compared the failure.
 	Twin *Twin `json:"twin,omitempty"`
-	// NoReturn is when a chain of faults has done its damage, if other runs have shown that.
-	NoReturn *NoReturn `json:"no_return,omitempty"`
-	Plan     Plan      `json:"plan"`
+	Plan Plan  `json:"plan"`
 	// PlanHash tells whether somebody has edited the plan; see Edited.
 	PlanHash Number `json:"plan_hash,omitempty"`
 	// Met are the events that faults of the plan have met.
@@ -168,19 +166,6 @@ type Twin struct {
 	// Redraw, if it is not 0, says that it keeps all faults and has another schedule, as in a Plan.
 	Redraw     Number `json:"redraw,omitempty"`
 	RedrawFrom uint64 `json:"redraw_from,omitempty"`
-}
-
-// A NoReturn is a point of no return: far more futures of a run fail after it than before.
-type NoReturn struct {
-	Before Futures `json:"before"`
-	After  Futures `json:"after"`
-}
-
-// Futures are runs that are the failing one up to some time, and have other faults after that.
-type Futures struct {
-	From  Duration `json:"from"`
-	Fails int      `json:"fails"`
-	Of    int      `json:"of"`
 }
 
 // Versions are those of all that a run depends on.

@@ -40,9 +40,7 @@ type summary struct {
 	// Links is the highest number that one of them has.
 	Chain []story.Event `json:"chain,omitempty"`
 	Links int           `json:"links,omitempty"`
-	// NoReturn is the story's point of no return, or nil.
-	NoReturn *story.Event `json:"noReturn,omitempty"`
-	Bands    []band       `json:"bands,omitempty"`
+	Bands []band        `json:"bands,omitempty"`
 	// Up has the times in which a process ran on each node.
 	Up map[string][][2]time.Duration `json:"up,omitempty"`
 }
@@ -68,15 +66,6 @@ func summarize(name string, h *action.History, told *story.Story) summary {
 		return s
 	}
 	s.Headline, s.Again = told.Headline, cmp.Or(told.Again, s.Again)
-	isNoReturn := func(e story.Event) bool { return e.Kind == story.PointOfNoReturn }
-	if i := slices.IndexFunc(told.Events, isNoReturn); i >= 0 {
-		point := told.Events[i]
-		if next := run.At(point.First); next == nil || next.At < point.At { // the page needs the event that follows it
-			point.First = h.EventAt(point.At)
-		}
-		point.Last = point.First
-		s.NoReturn = &point
-	}
 	return s
 }
 

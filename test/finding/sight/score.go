@@ -23,9 +23,8 @@ type recording struct {
 	Twin    []byte // the trace of a similar run that passes; nil if there is none
 	// Unpreempted is the trace of the same run without its last preemption; nil if the failure needs none.
 	Unpreempted []byte
-	// Chain and Controls have the traces of story.Known, and NoReturn its moment.
+	// Chain and Controls have the traces of those runs of story.Known.
 	Chain, Controls [][]byte
-	NoReturn        *plan.NoReturn
 }
 
 // report returns what go test prints of the failure, apart from its plan and its suspect lines. If without is
@@ -35,7 +34,7 @@ func (r *recording) report(without string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	known := story.Known{Without: without, NoReturn: report.NoReturn(r.NoReturn)}
+	known := story.Known{Without: without}
 	if r.Twin != nil {
 		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
 			return "", err
@@ -53,7 +52,8 @@ func (r *recording) report(without string) (string, error) {
 	if known.Controls, err = readRuns(r.Controls); err != nil {
 		return "", err
 	}
-	return report.Failure(outcomeOf(r.Case, r.Failing), story.Of(run, known), report.Screen), nil
+	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *results.Detail { return r.Failing.Detail }}
+	return report.Failure(o, story.Of(run, known), report.Screen), nil
 }
 
 func readRuns(traces [][]byte) (runs []*trace.Run, err error) {
@@ -65,10 +65,6 @@ func readRuns(traces [][]byte) (runs []*trace.Run, err error) {
 		runs = append(runs, run)
 	}
 	return runs, nil
-}
-
-func outcomeOf(c plan.Case, a *worker.Answer) *pool.Outcome {
-	return &pool.Outcome{Outcome: a.Outcome, Case: c, Detail: func() *results.Detail { return a.Detail }}
 }
 
 // A tired reader looks at one screen, and opens a few of the places there. Each shows some lines around it.

@@ -4,14 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"iter"
 	"os"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
-	"github.com/terrella-go/terrella/internal/failure/results"
-	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/cause"
-	"github.com/terrella-go/terrella/internal/search/runner/options"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/trace"
 	"github.com/terrella-go/terrella/test/finding/corpus"
@@ -104,30 +100,5 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 	if r.Chain = passingOf(chain.Twins(own)...); r.Chain != nil {
 		r.Controls = passingOf(chain.Controls()...)
 	}
-	if err != nil {
-		return nil, err
-	}
-	w := &measure.Worker{Program: p, Test: test}
-	defer w.Stop()
-	r.NoReturn, err = noReturn(ctx, w, outcomeOf(r.Case, r.Failing), failing)
 	return r, err
-}
-
-// noReturn looks for the point of no return of a failure, with the budget that minimizing usually leaves.
-func noReturn(ctx context.Context, w *measure.Worker, o *pool.Outcome, run *trace.Run) (_ *plan.NoReturn, err error) {
-	q := &cause.Inquiry{First: o, Smallest: o, Budget: options.ShrinkTime - options.ForMinimizing(options.ShrinkTime)}
-	q.Late = func() bool { return err != nil }
-	q.Each = func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
-		return func(yield func(*pool.Outcome) bool) {
-			for _, t := range tasks {
-				var future *pool.Outcome
-				keep := func(o *results.Outcome) { future = &pool.Outcome{Outcome: *o} }
-				if err = w.Ask(ctx, &worker.Run{Case: &t.Case, Options: t.Options}, keep); err != nil || !yield(future) {
-					return
-				}
-			}
-		}
-	}
-	found := q.NoReturn(run)
-	return found, err
 }

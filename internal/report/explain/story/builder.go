@@ -24,8 +24,6 @@ type Known struct {
 	Chain []*trace.Run
 	// Controls have all faults at other times, and pass.
 	Controls []*trace.Run
-	// NoReturn is nil unless other runs have shown when the damage was done.
-	NoReturn *NoReturn
 	// Rescheduled says that the twin has the same plan and another schedule. StoppedAt is when the
 	// twin was stopped, or 0 if its test has run to its end.
 	Rescheduled bool
@@ -55,7 +53,7 @@ type builder struct {
 	// The runs are compared until end, which is the same unless the twin ends sooner.
 	last, end time.Duration
 
-	chain []*link // the faults that the failure is known to need
+	chain []*link // nil unless the failure is known to need several faults
 
 	// decided are the branches that the program has chosen, and unusual those that only this run has.
 	decided, unusual []*trace.Branch
@@ -202,7 +200,7 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 	counted := slices.ContainsFunc(slices.Concat(s.Events, s.Code), func(e Event) bool { return e.Counts != nil })
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
-	case len(t.chain) > 1:
+	case t.chain != nil:
 		passes = "The same run passes without any one numbered fault"
 	case differsFromSerial(t.Run), !counted && (s.hasFinding() || len(t.suspects()) > 0):
 		return ""
@@ -225,7 +223,7 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 	if known.StoppedAt > 0 {
 		passes += ", at least until " + clock(known.StoppedAt, t.failed.At)
 	}
-	if len(t.chain) > 1 {
+	if t.chain != nil {
 		return passes + ". The counts compare this run with those."
 	}
 	return passes + ". The counts compare this run with that one."

@@ -53,9 +53,10 @@ func (c census) add(h *action.History) {
 	}
 }
 
-// links returns the needed faults in the order of the run. The last one is that of the story's own twin.
+// links returns the needed faults in the order of the run, or nil unless there are several. The last one is that of
+// the story's own twin.
 func (t *builder) links(known Known) (chain []*link) {
-	if t.neededFault() < 0 || known.Chain == nil && known.NoReturn == nil {
+	if t.neededFault() < 0 || known.Chain == nil {
 		return nil
 	}
 	var builders []*builder
@@ -72,25 +73,20 @@ func (t *builder) links(known Known) (chain []*link) {
 	for _, control := range known.Controls {
 		passing.add(action.Of(control))
 	}
+	if len(chain) < 2 {
+		return nil
+	}
 	var taken []step // if a step needs several faults, it counts for the last of them
 	for i, l := range slices.Backward(chain) {
 		for _, s := range slices.Concat(l.newActions(passing), l.newBranches(passing)) {
 			if !slices.ContainsFunc(taken, s.repeats) {
-				s.Link = linkNumber(chain, i)
+				s.Link = i + 1
 				l.steps, taken = append(l.steps, s), append(taken, s)
 			}
 		}
 		slices.SortStableFunc(l.steps, moreTelling)
 	}
 	return chain
-}
-
-// linkNumber returns what [Event.Link] has for a link. A single fault needs no number.
-func linkNumber(chain []*link, index int) int {
-	if len(chain) == 1 {
-		return 0
-	}
-	return index + 1
 }
 
 // repeats reports whether two steps say the same, as a line of the log does and the branch that writes it.
@@ -146,13 +142,10 @@ func (t *builder) isLongChain() bool { return len(t.chain) > 2 }
 
 // chainEvents returns the faults of a chain, each with the steps that it has room for.
 func (d *draft) chainEvents() (events []Event) {
-	if len(d.chain) < 2 {
-		return nil
-	}
-	room := min(max(chainRoom/len(d.chain), 1), linkRoom)
 	for i, l := range d.chain {
+		room := min(max(chainRoom/len(d.chain), 1), linkRoom)
 		fault := d.eventOf(l.fault)
-		fault.Link = linkNumber(d.chain, i)
+		fault.Link = i + 1
 		events = append(events, fault)
 		if l.builder == d.builder && !d.isLongChain() {
 			continue
@@ -168,8 +161,8 @@ func (d *draft) chainEvents() (events []Event) {
 func (t *builder) numberCounts(s *Story) {
 	for _, events := range [][]Event{s.Events, s.Code} {
 		for i := range events {
-			if e := &events[i]; e.Counts != nil && e.Link == 0 && t.chain != nil {
-				e.Link = linkNumber(t.chain, len(t.chain)-1)
+			if e := &events[i]; e.Counts != nil && e.Link == 0 {
+				e.Link = len(t.chain)
 			}
 		}
 	}

@@ -15,6 +15,8 @@
 //     value is the timeline.
 //   - What is a stuck worker doing instead of its work? The file stuck.go finds out, with package hang.
 //
+// If the failure needs several faults, each has a twin of its own, and chain.go says what it has changed.
+//
 // A finding of workload.Serial has a story of its own (serial.go), since it is known which data matters.
 //
 // A sentence states only what the recordings show. It neither acquits the program nor prescribes a

@@ -43,7 +43,6 @@ type section struct {
 // eventSections show what the nodes did. If two of them have the same event, the earlier section describes it.
 var eventSections = []section{
 	{"chain", anyLayout, (*draft).chainEvents},
-	{"no return", anyLayout, (*draft).noReturnEvents},
 	{"faults", anyLayout &^ ofValue, (*draft).faults},
 	{"triggering fault", ofValue, (*draft).triggeringFault},
 	{"repeats of a value", ofValue, (*draft).repeatsOfValue},

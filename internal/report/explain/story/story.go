@@ -134,8 +134,6 @@ const (
 	Missing   Kind = "missing" // only the twin does it, and the text begins with that
 	Failure   Kind = "failure"
 
-	PointOfNoReturn Kind = "noreturn" // see NoReturn
-
 	// These occur only in Story.Code.
 	Branch Kind = "branch"
 	CutOff Kind = "cut off" // only in the stories of earlier releases

@@ -114,8 +114,6 @@ func (s *Story) row(e Event) row {
 		if e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
 			what += ", until " + s.clock(e.Until)
 		}
-	case PointOfNoReturn:
-		who = "no return"
 	case Missing:
 		who, what = "missing", who+" "+strings.TrimPrefix(what, onlyInTwin)
 	case Failure:

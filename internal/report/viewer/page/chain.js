@@ -1,4 +1,4 @@
-// The faults of a run and its point of no return. Each diagram shows them, whatever else it is about.
+// The faults of a run. Each diagram shows them, whatever else it is about.
 
 /**
  * @typedef {import("./contents.js").Summary} Summary @typedef {import("./story.js").StoryEvent} StoryEvent
@@ -12,7 +12,7 @@ const maxChain = 60;
 const numberOf = (item) => item.first ?? item.event ?? 0;
 
 /**
- * Returns a list with the faults and the point of no return that it lacks, each at its time.
+ * Returns a list with the faults that it lacks, each at its time.
  * @template {Timed} T @param {T[]} items @param {Summary} run @param {(e: StoryEvent) => T} convert @returns {T[]}
  */
 export function withChain(items, run, convert) {
@@ -20,8 +20,7 @@ export function withChain(items, run, convert) {
     item.kind === "fault" && numberOf(item) === fault.first;
   const { chain = [] } = run;
   const lacking = chain.length > maxChain ? [] : chain.filter((fault) => !items.some(isFault(fault)));
-  const all = items.map((item) => item.kind === "noreturn" && run.noReturn ? convert(run.noReturn) : item);
-  if (run.noReturn && !items.some((item) => item.kind === "noreturn")) lacking.push(run.noReturn);
+  const all = [...items];
   for (const e of lacking) {
     const next = all.findIndex((item) =>
       item.kind === "failure" || item.at > e.at || item.at === e.at && numberOf(item) > e.first);
@@ -35,7 +34,6 @@ export function withChain(items, run, convert) {
  * @param {Summary} run @param {Timed} item
  */
 export function chainLabel({ chain = [], links }, item) {
-  if (item.kind === "noreturn") return "point of no return";
   const link = item.kind === "fault" && chain.find((fault) => fault.first === numberOf(item))?.link;
   return link ? `fault ${link} of ${links}` : "";
 }

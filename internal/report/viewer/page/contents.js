@@ -7,7 +7,7 @@
  * @typedef {object} Summary
  * @property {string} name @property {string} [test] @property {string} [seed] @property {string} [again]
  * @property {string} [headline] @property {number} count @property {number} span
- * @property {StoryEvent[]} [chain] @property {StoryEvent} [noReturn] @property {Band[]} [bands]
+ * @property {StoryEvent[]} [chain] @property {Band[]} [bands]
  * @property {number} [links] @property {Object<string, [number, number][]>} [up]
  * @typedef {object} Contents
  * @property {import("./story.js").Story} [story] @property {import("./paths.js").Trail} [asked]

@@ -26,8 +26,7 @@ function between(e, left = 0, right = 1) {
 }
 
 /** Says who takes a step. @param {DiagramStep} s */
-export const parties = (s) =>
-  ({ fault: "Fault", noreturn: "Point of no return" })[s.kind] ?? (s.to ? `${s.from} → ${s.to}` : s.from ?? "");
+export const parties = (s) => s.kind === "fault" ? "Fault" : s.to ? `${s.from} → ${s.to}` : s.from ?? "";
 
 /** @param {DiagramStep[]} steps @param {Band[]} bands */
 function lanesOf(steps, bands) {
@@ -110,7 +109,7 @@ class LaneStates {
 function diagramRow(s, nodes, clock) {
   const x = (/** @type {string} */ node) => (nodes.indexOf(node) + 0.5) / nodes.length;
   const struck = (s.nodes ?? []).filter((n) => nodes.includes(n));
-  const isWide = s.kind === "fault" || s.kind === "noreturn";
+  const isWide = s.kind === "fault";
   const xs = (isWide ? struck.length ? struck : nodes : [s.from ?? "", s.to ?? s.from ?? ""]).map(x);
   const left = Math.min(...xs), right = Math.max(...xs), margin = 0.4 / nodes.length;
   const label = el("span", { class: "label" }, s.actor ? el("small", {}, s.actor) : "");

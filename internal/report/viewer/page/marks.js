@@ -192,7 +192,7 @@ export class Marks extends Surface {
     this.label(text, fitsAfter ? x + 14 : Math.max(GUTTER, x - 14 - width), y, colour, width, true, rank.wrong);
   }
 
-  /** Rings what the timeline marks as wrong, and draws its point of no return across all lanes. */
+  /** Rings what the timeline marks as wrong. */
   story() {
     const { ctx, theme, run, view } = this;
     ctx.strokeStyle = theme.bad;
@@ -205,17 +205,6 @@ export class Marks extends Surface {
       ctx.stroke();
       this.labelBeside(said(run, i), this.x(i), this.y(i) + 19, theme.bad);
     }
-    const point = view.summary.noReturn, next = point ? point.first - run.first : NONE;
-    if (!run.has(next)) return;
-    // The moment may lie between two events.
-    const before = Math.max(0, next - 1), gap = run.at[next] - run.at[before];
-    const early = gap > 0 ? Math.max(0, run.at[next] - point.at) / gap : 0;
-    const x = this.x(next) - early * (this.x(next) - this.x(before));
-    if (x < GUTTER || x > this.w) return;
-    ctx.setLineDash([9, 5]);
-    this.line(x, RULER, x, this.h);
-    ctx.setLineDash([]);
-    this.labelBeside("point of no return", x, this.h - 6, theme.bad);
   }
 
   hits() {

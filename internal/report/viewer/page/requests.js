@@ -3,7 +3,7 @@
 /** @typedef {import("./story.js").StoryEvent} StoryEvent @typedef {import("./diagram.js").DiagramStep} DiagramStep */
 
 /** These kinds of steps have no event of their own. They carry the number of one nearby. */
-const betweenEvents = new Set(["missing", "noreturn", "error", "change", "branch", "cut off", "wait", "ended"]);
+const betweenEvents = new Set(["missing", "error", "change", "branch", "cut off", "wait", "ended"]);
 
 /** @param {{kind: string}} step */
 export const isEvent = (step) => !betweenEvents.has(step.kind);
@@ -17,11 +17,10 @@ export function storyMark(e) {
 /** @param {StoryEvent} e @returns {DiagramStep} */
 export function stepOfEvent(e) {
   const words = e.peer ? e.text.slice(e.text.indexOf(e.peer + ": ") + e.peer.length + 2) : e.text;
-  const hasNoLane = e.kind === "fault" || e.kind === "noreturn";
   return {
     kind: e.kind, at: e.at, event: e.first, isEvent: isEvent(e), result: e.result, wrong: e.wrong,
     text: e.kind === "failure" ? "the test fails" : words + (e.note ? ": " + e.note : ""),
-    from: hasNoLane ? undefined : e.node ?? "test", to: e.peer, nodes: e.nodes, answer: e.kind === "response",
+    from: e.kind === "fault" ? undefined : e.node ?? "test", to: e.peer, nodes: e.nodes, answer: e.kind === "response",
     place: [e.place, e.caller].filter(Boolean).join(", from "), until: e.kind === "fault" ? e.until : undefined,
     actor: [storyMark(e), ...(e.also ?? []).map((node) => "also " + node)].filter(Boolean).join(", "),
   };

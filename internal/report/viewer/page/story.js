@@ -121,7 +121,7 @@ export class StoryView {
   item(e, i) {
     const who = e.kind === "fault" ? "" : [e.node, ...(e.also ?? [])].filter(Boolean).join(", ");
     const what = el("span", { class: "what" }, who ? el("b", {}, who) : "", who ? " " : "", i === this.story.events.length - 1 && this.story.headline.endsWith(e.text) ? "the test fails" : e.text);
-    const colour = e.wrong || e.kind === "noreturn" ? "wrong" : e.kind === "fault" ? "fault" : "";
+    const colour = e.wrong ? "wrong" : e.kind === "fault" ? "fault" : "";
     const b = el("button", { type: "button", onclick: () => this.actions.select(i),
       ondblclick: () => this.actions.explore(e.first) },
       el("span", { class: "number " + colour }, String(i + 1)), what);
@@ -213,10 +213,7 @@ export class StoryView {
     this.faults(cols, lanes, left, right, size);
     machines.forEach((m, i) => this.machine(m, names[i], /** @type {any} */ (lanes.get(m.name)), cols, left, right, size));
     if (testLane) this.chart.append(svg("text", { class: "name", x: 14, y: top + unit * 0.5 + 5, "font-size": size + 1 }, "test"));
-    events.forEach((e, i) => {
-      if (e.kind === "noreturn") this.noReturn(e, i, cols.xs[i], height, size);
-      else this.event(e, i, lanes, cols, size, unit, right);
-    });
+    events.forEach((e, i) => this.event(e, i, lanes, cols, size, unit, right));
   }
 
   /**
@@ -237,16 +234,6 @@ export class StoryView {
       this.chart.append(svg("text", { class: "held", x: from + 4, y: y + 11, "font-size": 11 },
         short(change.label, room)));
     }));
-  }
-
-  /** @param {StoryEvent} e @param {number} i @param {number} x @param {number} height @param {number} size */
-  noReturn(e, i, x, height, size) {
-    const isLate = i >= this.story.events.length / 2;
-    const label = { class: "label wrong", x: x + (isLate ? -15 : 15), y: height - 12, "font-size": size - 1 };
-    this.chart.append(svg("line", { class: "noreturn", x1: x, x2: x, y1: 42, y2: height }),
-      svg("text", { ...label, "text-anchor": isLate ? "end" : "start" }, chainLabel(this.run, e),
-        svg("title", {}, e.text)));
-    this.badge(i, x, height - 16, "wrong");
   }
 
   /** @param {ReturnType<StoryView["columns"]>} cols @param {number} h @param {number} size */

@@ -55,42 +55,24 @@ func (c *Chain) Twins(own *plan.Twin) (cases []plan.Case) {
 // controls is how many cases [Chain.Controls] returns.
 const controls = 3
 
-// Controls returns cases with all faults of the chain at other times. Those that pass show what such faults usually do.
+// Controls returns cases in which the faults of the chain begin at random times, but in the same order. Those that pass
+// show what such faults usually do.
 func (c *Chain) Controls() (cases []plan.Case) {
+	from, until := c.links[0].began/2, c.links[len(c.links)-1].began
 	for number := range uint64(controls) {
 		s := prng.Seed(c.detail.Case.Seed).Name("control").Num(number).Stream()
-		cases = append(cases, c.retimed(c.links, c.links[0].began/2, s))
+		var times []time.Duration
+		for range c.links {
+			times = append(times, from+time.Duration(s.Float64()*float64(until-from)))
+		}
+		slices.Sort(times)
+		control := c.without(c.links...)
+		for i, l := range c.links {
+			control.Faults = append(control.Faults, c.moved(l, times[i]))
+		}
+		cases = append(cases, control)
 	}
 	return cases
-}
-
-// future returns a case that is the failing run up to some time. Right after that, a few of the chain's faults
-// strike once more, and those that were still to come get other times. A number gives the same few at any time, so that
-// two times differ by less chance.
-func (c *Chain) future(from time.Duration, number uint64) plan.Case {
-	s := prng.Seed(c.detail.Case.Seed).Name("future").Num(number).Stream()
-	var again []faults.Fault
-	for range 1 + s.IntN(3) {
-		again = append(again, c.moved(c.links[s.IntN(len(c.links))], from+1))
-	}
-	later := slices.DeleteFunc(slices.Clone(c.links), func(l link) bool { return l.began <= from })
-	future := c.retimed(later, from+1, s)
-	future.Faults = append(future.Faults, again...)
-	return future
-}
-
-// retimed returns the case in which the last links begin at random times. They keep their order, and end no later.
-func (c *Chain) retimed(last []link, from time.Duration, s *prng.Stream) plan.Case {
-	var times []time.Duration
-	for range last {
-		times = append(times, from+time.Duration(s.Float64()*float64(last[len(last)-1].began-from)))
-	}
-	slices.Sort(times)
-	other := c.without(last...)
-	for i, l := range last {
-		other.Faults = append(other.Faults, c.moved(l, times[i]))
-	}
-	return other
 }
 
 // moved returns the fault of a link with another time.

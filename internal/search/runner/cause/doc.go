@@ -8,6 +8,5 @@
 //
 // # Chains
 //
-// The twin lacks the last fault, which may be a harmless one. So in a [Chain] of several, each earlier fault gets a twin
-// too, and [Inquiry.NoReturn] looks for the moment at which the damage was done.
+// The twin lacks the last fault, which may be a harmless one. So in a [Chain] of several, each earlier fault gets a twin too.
 package cause

@@ -20,8 +20,7 @@ type Explanation struct {
 	Story *story.Story // nil then, and also if the world does not fail when it is recorded
 
 	twin     *plan.Twin // nil if no similar run passes
-	noReturn *plan.NoReturn
-	timedOut bool // the test had no time left to record the world
+	timedOut bool       // the test had no time left to record the world
 }
 
 func (v *investigation) explain(r Result) Explanation {
@@ -30,16 +29,12 @@ func (v *investigation) explain(r Result) Explanation {
 		v.Remember(r.First.Case, run)
 	}
 	file := v.File(&r)
-	twins := cause.TwinSearch{Always: file.InAllSchedules()}
-	return v.compare(r.Smallest(), r.Saved.Name, report.Known(file), twins, func(run *trace.Run) *plan.NoReturn {
-		v.Observer.Step("looking for the point of no return")
-		return v.inquiry(r).NoReturn(run)
-	})
+	return v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: file.InAllSchedules()})
 }
 
 // Explain runs the last stage alone, for a failure that has no file.
 func (p *Pipeline) Explain(o *pool.Outcome) Explanation {
-	return p.compare(o, "", story.Known{}, cause.TwinSearch{Replay: true}, func(*trace.Run) *plan.NoReturn { return nil })
+	return p.compare(o, "", story.Known{}, cause.TwinSearch{Replay: true})
 }
 
 // ExplainSaved runs the last stage alone, for a saved failure that has occurred again in a trial.
@@ -49,20 +44,13 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 	if q.First == t.Base {
 		twins.Saved, twins.Always = f.Twin, f.InAllSchedules()
 	}
-	r.Explanation = p.compare(q.First, f.Name, known, twins, func(*trace.Run) *plan.NoReturn {
-		if q.First.Found() != f.Found { // the program has changed, or this is another run
-			return nil
-		}
-		return f.NoReturn
-	})
+	r.Explanation = p.compare(q.First, f.Name, known, twins)
 	return &r
 }
 
 // compare records a world that fails, and compares it with its twin. The failure file is the one to name in
 // the command that repeats the run.
-func (p *Pipeline) compare(
-	o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch, noReturn func(*trace.Run) *plan.NoReturn,
-) (e Explanation) {
+func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch) (e Explanation) {
 	if o.Steps > MostRecordedSteps || o.Failure.Machine {
 		return e
 	}
@@ -86,8 +74,6 @@ func (p *Pipeline) compare(
 		known.Passing, known.Rescheduled, known.StoppedAt = twin.trace(), e.twin.Redraw != 0, twin.stoppedAt
 	}
 	twin.addChain(&known, o, e.twin)
-	e.noReturn = noReturn(e.Run)
-	known.NoReturn = report.NoReturn(e.noReturn)
 	e.Story = story.Of(e.Run, known)
 	e.Story.Keep(e.Run)
 	return e

@@ -66,7 +66,7 @@ func (p *Pipeline) File(r *Result) *plan.File {
 	file.Rarity = append(file.Rarity, m.rates...)
 	file.Odds, file.Turn = m.weight.Odds, m.turn
 	file.LongTimers, file.Sleeps = m.timers, m.sleeps
-	file.Twin, file.NoReturn = e.twin, e.noReturn
+	file.Twin = e.twin
 	if o != r.First {
 		file.Shrunk, file.Original = r.shrunk(), r.original(file)
 	}
