@@ -19,7 +19,7 @@ var passes = []pass{
 	{"ending a process at each step of the value", (*Search).narrowStorm},
 	{"keeping the faults near the failure", (*Search).nearestFaults},
 	{"looking for the time at which things go wrong", (*Search).cutEnd},
-	{"ending the runs sooner", (*Search).findRest},
+	{"ending the runs sooner", (*Search).findCalm},
 	{"leaving out faults", (*Search).dropFaults},
 	{"trying one fault at one call instead", (*Search).narrowFaults},
 	{"leaving out operations", (*Search).dropOps},
@@ -55,7 +55,7 @@ type Search struct {
 	round   int             // from 0
 	doing   string
 	start   time.Duration // of the first fault in the first case; no plan that is drawn begins before
-	rest    time.Duration // see findRest; 0 if trials don't end sooner
+	calm    time.Duration // how long after their plans trials end the test's wait; see findCalm. With 0 they don't
 	rand    *rand.Rand
 	spending
 }

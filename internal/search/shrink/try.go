@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,8 +29,12 @@ func (s *Search) firstFailing(candidates []plan.Case) (int, Result) {
 	var keys []string
 	var cases []plan.Case
 	for i, c := range candidates {
+		c = s.hurried(c)
 		if key := keyOf(c); !s.passed[key] && !slices.Contains(keys, key) {
-			numbers, keys, cases = append(numbers, i), append(keys, key), append(cases, s.hurried(c))
+			if c.Until == 0 { // what has not failed some time after the best did is as good as passing
+				c.Until = s.best.At + s.best.At/4 + time.Second + s.beyondBest(c)
+			}
+			numbers, keys, cases = append(numbers, i), append(keys, key), append(cases, c)
 		}
 	}
 	if len(cases) == 0 || s.passEnds() {
@@ -48,19 +51,6 @@ func (s *Search) firstFailing(candidates []plan.Case) (int, Result) {
 		i++
 	}
 	return -1, Result{}
-}
-
-// hurried returns a case as its trial runs it. What has not failed some time after the best did is as good as passing.
-func (s *Search) hurried(c plan.Case) plan.Case {
-	longer := time.Duration(0)
-	if s.rest > 0 && !s.careful && c.Until != forEver {
-		c.Haste.Calm = s.endOf(c) + s.rest
-		longer = max(s.endOf(c)-s.endOf(s.best.Case), 0)
-	}
-	if c.Until == 0 {
-		c.Until = s.best.At + s.best.At/4 + time.Second + longer
-	}
-	return c
 }
 
 // forEver lets a trial run to the end of its world.
@@ -116,7 +106,10 @@ func (s *Search) confirmBest() bool {
 // keyOf identifies a case among those of one search.
 func keyOf(c plan.Case) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d %d %v %d\n", c.Seed, c.Luck, c.FIFO, cmp.Or(c.Until, c.Haste.Calm))
+	fmt.Fprintf(&b, "%d %d %v %d\n", c.Seed, c.Luck, c.FIFO, c.Until)
+	if c.Haste.Calm != 0 { // it may fail with the whole wait
+		fmt.Fprintln(&b, c.Haste.Calm)
+	}
 	for i := range c.Faults {
 		b.WriteString(c.Faults[i].String())
 		b.WriteByte('\n')

@@ -10,20 +10,36 @@ import (
 // A long chain of faults needs many trials, and most of what these cost is time in which nothing goes wrong. The passes
 // of this file cut that time out.
 
-// findRest looks how soon after the plan's end the test can go on to its checks, and still fail. Later trials wait no
-// longer, unless one of them misleads the search.
-func (s *Search) findRest() {
-	if s.rest > 0 || len(s.best.Faults) <= enoughFaults {
+// findCalm looks how soon after the plan's end the test can go on to its checks, and still fail. Later trials wait no
+// longer, unless one of them misleads the search, or the case has become short.
+func (s *Search) findCalm() {
+	if s.calm > 0 || len(s.best.Faults) <= enoughFaults {
 		return
 	}
-	for _, rest := range []time.Duration{margin, 4 * margin} {
+	for _, calm := range []time.Duration{margin, 4 * margin} {
 		c := s.best.Clone()
-		c.Haste.Calm = s.endOf(c) + rest
+		c.Haste.Calm = s.endOf(c) + calm
 		if i, _ := s.firstFailing([]plan.Case{c}); i == 0 {
-			s.rest = rest
+			s.calm = calm
 			return
 		}
 	}
+}
+
+// hurried returns a case whose trial ends the test's wait as findCalm has allowed.
+func (s *Search) hurried(c plan.Case) plan.Case {
+	if s.calm > 0 && !s.careful && !short(s.best.Case) && c.Until != forEver {
+		c.Haste.Calm = s.endOf(c) + s.calm
+	}
+	return c
+}
+
+// beyondBest returns how much later than the best such a trial comes to the test's checks.
+func (s *Search) beyondBest(c plan.Case) time.Duration {
+	if c.Haste.Calm == 0 {
+		return 0
+	}
+	return max(c.Haste.Calm-s.calm-s.endOf(s.best.Case), 0)
 }
 
 // endOf returns when the last fault of a case is over, and its last operation is due. Checkups come after that anyway.

@@ -155,7 +155,7 @@ func TestFaultsThatAreNone(t *testing.T) {
 		"slow a 0x at 1s":              "out of range",
 		"swap-disks a at 1s":           "swap-disks wants two names",
 		"reset-conns a b for 2s":       `reset-conns is over at once; take out "for 2s"`,
-		"crash a with=2 at 1s":           `crash has no parameter "with"`,
+		"crash a with=2 at 1s":         `crash has no parameter "with"`,
 		"bit-rot a chance=3/2":         "chance=3/2 makes no sense; want chance=1/10",
 		"crash a at 3rd":               "the 3rd what?",
 		"crash a at 3th sync":          `"3th" is no time`,

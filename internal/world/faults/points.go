@@ -75,6 +75,9 @@ func (in *Injector) visit(point, node string) (fires bool) {
 // note records a fault that is over at once. One that was drawn is added to the plan.
 func (in *Injector) note(f Fault, drawn bool) *Active {
 	event := in.record(trace.FaultBegin, trace.None, &f)
+	if !f.Spec().Setting { // a report takes a fault without a text for a part of the one before
+		in.explain(event, f.What)
+	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	a := &Active{Fault: f, Groups: f.Groups, Began: max(in.now(), 1), event: event}

@@ -198,21 +198,20 @@ func (n *network) pair(a *Action, way route, datagram bool) {
 const flight = 2 * time.Millisecond
 
 // markOneWay finds the lines of the program that send without waiting for an answer, as replicas do that have a
-// connection for each direction. Such a line sends again and again on one connection, and never gets an answer on any.
+// connection for each direction. Such a line never gets an answer, although its receiver sends from that line too.
 func markOneWay(messages []*Action) {
-	const fewest = 3
-	type sender struct{ place, conn string }
-	packets := slices.DeleteFunc(slices.Clone(messages), func(a *Action) bool { return a.Decoded != nil || a.Place == "" })
-	arrived, goesOn, isAnswered := make(map[sender]int), make(map[string]bool), make(map[string]bool)
-	for _, a := range packets {
-		if by := (sender{a.Place, a.Conn}); a.Arrived() && a.Request == nil {
-			arrived[by]++
-			goesOn[a.Place] = goesOn[a.Place] || arrived[by] >= fewest
+	type way struct{ place, from, to string }
+	isOpening := func(a *Action) bool { return a.Decoded == nil && a.Place != "" && a.Request == nil }
+	sends, isAnswered, isMutual := make(map[way]bool), make(map[string]bool), make(map[string]bool)
+	for _, a := range messages {
+		if isOpening(a) {
+			sends[way{a.Place, a.From, a.To}] = true
+			isMutual[a.Place] = isMutual[a.Place] || a.From != a.To && sends[way{a.Place, a.To, a.From}]
+			isAnswered[a.Place] = isAnswered[a.Place] || a.Reply != nil
 		}
-		isAnswered[a.Place] = isAnswered[a.Place] || a.Reply != nil
 	}
-	for _, a := range packets {
-		a.OneWay = a.OneWay || goesOn[a.Place] && !isAnswered[a.Place]
+	for _, a := range messages {
+		a.OneWay = a.OneWay || a.Decoded == nil && isMutual[a.Place] && !isAnswered[a.Place]
 	}
 }
 

@@ -17,26 +17,29 @@ func (a *Action) arguments() (all []string) {
 }
 
 // Keys returns those that a command of Redis is about. It is nil if they are not known, as for a script that declares
-// none.
+// none. For a command that may have several, it returns all arguments, since a value is seldom the name of a key.
 func (a *Action) Keys() []string {
 	all := a.arguments()
-	switch strings.TrimSuffix(a.Verb, "_RO") {
-	case "EVAL", "EVALSHA", "FCALL":
+	switch verb := strings.TrimSuffix(a.Verb, "_RO"); {
+	case verb == "EVAL", verb == "EVALSHA", verb == "FCALL":
 		if len(all) < 2 {
 			return nil
 		}
-		if n, _ := strconv.Atoi(all[1]); n > 0 && 2+n <= len(all) {
+		if n, _ := strconv.Atoi(all[1]); n > 0 && n <= len(all)-2 {
 			return all[2 : 2+n]
 		}
 		return nil
-	case "MGET", "MSET", "MSETNX", "DEL", "UNLINK", "EXISTS", "WATCH", "RENAME", "RENAMENX", "COPY", "SMOVE", "LMOVE",
-		"BLMOVE", "RPOPLPUSH", "BRPOPLPUSH", "BLPOP", "BRPOP", "XREAD", "XREADGROUP":
-		return all // a value among them is seldom the name of a key
-	case "KEYS", "SCAN", "FLUSHDB", "FLUSHALL":
+	case verb == "KEYS", verb == "SCAN", verb == "SORT", verb == "FLUSHDB", verb == "FLUSHALL":
 		return nil
+	case slices.Contains(ofOneKey, verb):
+		return all[:min(len(all), 1)]
 	}
-	return all[:min(len(all), 1)]
+	return all
 }
+
+// ofOneKey are common commands whose further arguments are only values.
+var ofOneKey = strings.Fields(`GET SET SETEX SETNX GETSET INCR INCRBY DECR DECRBY EXPIRE HGET HSET HINCRBY HDEL
+	LPUSH RPUSH SADD SREM SISMEMBER ZADD ZINCRBY ZREM XADD`)
 
 // passOverScriptLoads leaves out each call of a script by its hash that has only found it missing, if the same
 // goroutine then sends the script itself. Clients do that for the first call of any script.

@@ -85,7 +85,7 @@ func Of(run *trace.Run, known Known) *Story {
 	t := newBuilder(action.Of(run), failed, known.Passing)
 	t.chain = t.links(known)
 	t.fillEvents(s, known)
-	t.numberCounts(s)
+	t.numberLinks(s)
 	s.Events = append(s.Events, t.failure())
 	s.Contradiction, s.Twin, s.Machines = t.describeContradiction(), t.describeTwin(s, known), t.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
@@ -201,7 +201,7 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
 	case t.chain != nil:
-		passes = "The same run passes without any one numbered fault"
+		passes = "The same run passes if any one of the numbered faults is left out"
 	case differsFromSerial(t.Run), !counted && (s.hasFinding() || len(t.suspects()) > 0):
 		return ""
 	case t.twin == nil:
@@ -224,7 +224,7 @@ func (t *builder) describeTwin(s *Story, known Known) string {
 		passes += ", at least until " + clock(known.StoppedAt, t.failed.At)
 	}
 	if t.chain != nil {
-		return passes + ". The counts compare this run with those."
+		return passes + "."
 	}
 	return passes + ". The counts compare this run with that one."
 }

@@ -142,11 +142,9 @@ func (t *builder) isLongChain() bool { return len(t.chain) > 2 }
 
 // chainEvents returns the faults of a chain, each with the steps that it has room for.
 func (d *draft) chainEvents() (events []Event) {
-	for i, l := range d.chain {
+	for _, l := range d.chain {
 		room := min(max(chainRoom/len(d.chain), 1), linkRoom)
-		fault := d.eventOf(l.fault)
-		fault.Link = i + 1
-		events = append(events, fault)
+		events = append(events, d.eventOf(l.fault))
 		if l.builder == d.builder && !d.isLongChain() {
 			continue
 		}
@@ -157,11 +155,14 @@ func (d *draft) chainEvents() (events []Event) {
 	return events
 }
 
-// numberCounts says of all other counts that they are about the last fault.
-func (t *builder) numberCounts(s *Story) {
+// numberLinks numbers the faults of a chain, and says of all other counts that they are about the last of those.
+func (t *builder) numberLinks(s *Story) {
 	for _, events := range [][]Event{s.Events, s.Code} {
 		for i := range events {
-			if e := &events[i]; e.Counts != nil && e.Link == 0 {
+			e := &events[i]
+			if e.Kind == Fault {
+				e.Link = 1 + slices.IndexFunc(t.chain, func(l *link) bool { return l.fault.Event == e.First })
+			} else if e.Counts != nil && e.Link == 0 {
 				e.Link = len(t.chain)
 			}
 		}

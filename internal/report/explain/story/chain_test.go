@@ -51,7 +51,7 @@ func TestFaultWithoutAPassingTwinGetsNoNumber(t *testing.T) {
 	known := restarts(nil, "a", "b").twin()
 	known.Chain = []*trace.Run{restarts(nil, "b", "c").twin().Passing}
 	want(t, Of(restarts(nil, "a", "b", "c").fail("a value is lost"), known),
-		"The same run passes without any one numbered fault. The counts compare this run with those.",
+		"The same run passes if any one of the numbered faults is left out.",
 		"1.000s fault 1 a is killed, until 1.001s",
 		"2.000s fault b is killed, until 2.001s",
 		"3.000s fault 2 c is killed, until 3.001s",

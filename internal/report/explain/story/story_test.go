@@ -247,23 +247,29 @@ func TestGreetingIsNoRequest(t *testing.T) {
 
 // Replicas often have a connection for each direction, on which no message ever gets a response.
 func TestOneWayMessagesLackNoResponse(t *testing.T) {
-	for _, answered := range []bool{false, true} {
+	for _, test := range []struct{ isMutual, isAnswered, lacks bool }{
+		{true, false, false}, {false, false, true}, {true, true, true},
+	} {
 		s := newScript()
 		s.place = "link.go:7"
-		if answered {
-			s.request(1, "a", "b", "ping", "pong")
-		}
-		for i := range 3 {
-			way, data := fmt.Sprint("tcp a:49153->b:80#2/", i), trace.Text("packet", "data")
-			sent := s.Add(trace.Send, "a", way, data)
-			s.Attach(sent, trace.AttachedPayload, fmt.Append(nil, "entry ", i))
-			s.AddCaused(sent, trace.Deliver, "b", way, data)
+		send := func(from, to string, number int) {
+			way, data := fmt.Sprintf("tcp %s:49153->%s:80#%d/1", from, to, number), trace.Text("packet", "data")
+			sent := s.Add(trace.Send, from, way, data)
+			s.Attach(sent, trace.AttachedPayload, []byte("entry"))
+			s.AddCaused(sent, trace.Deliver, to, way, data)
 			s.at += time.Second
 		}
+		if test.isAnswered {
+			s.request(1, "a", "b", "ping", "pong")
+		}
+		if test.isMutual {
+			send("b", "a", 2)
+		}
+		send("a", "b", 3)
 		h := action.Of(s.fail("lost"))
 		messages := h.All(action.Message)
-		if got := eventOf(messages[len(messages)-1], h.End).Result == noAnswer; got != answered {
-			t.Errorf("where the line has had a response before (%v), it lacks one: %v", answered, got)
+		if got := eventOf(messages[len(messages)-1], h.End).Result == noAnswer; got != test.lacks {
+			t.Errorf("%+v: the last message lacks a response: %v", test, got)
 		}
 	}
 }

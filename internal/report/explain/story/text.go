@@ -10,6 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/report/explain/follow"
 )
 
 // A row is a line of the timeline.
@@ -49,7 +50,12 @@ func (s *Story) eventsText() string {
 	if t := s.Followed; t != nil {
 		above, below = t.Heading(), t.Footing()+t.Hint()
 		for _, step := range t.Steps {
-			rows = append(rows, row{at: step.At, event: step.Event, cells: slices.Insert(step.Cells(), 1, "")})
+			r := row{at: step.At, event: step.Event, cells: slices.Insert(step.Cells(), 1, "")}
+			isIt := func(e Event) bool { return e.Kind == Fault && e.First == step.Event }
+			if i := slices.IndexFunc(s.Events, isIt); i >= 0 && step.Kind == follow.Fault {
+				r.cells[2] = s.Events[i].faultName()
+			}
+			rows = append(rows, r)
 		}
 	} else {
 		for _, e := range s.Events {
@@ -107,11 +113,7 @@ func (s *Story) row(e Event) row {
 	}
 	switch e.Kind {
 	case Fault:
-		who = "fault"
-		if e.Link > 0 {
-			who = fmt.Sprint("fault ", e.Link)
-		}
-		if e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
+		if who = e.faultName(); e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
 			what += ", until " + s.clock(e.Until)
 		}
 	case Missing:
@@ -131,6 +133,13 @@ func (s *Story) row(e Event) row {
 	}
 	who = cmp.Or(who, e.Goroutine, "test")
 	return row{e.At, e.First, []string{s.clock(e.At), counts, who, what, e.Where()}, e.Note}
+}
+
+func (e *Event) faultName() string {
+	if e.Link == 0 {
+		return "fault"
+	}
+	return fmt.Sprint("fault ", e.Link)
 }
 
 func (s *Story) clock(at time.Duration) string { return clock(at, s.Events[len(s.Events)-1].At) }

@@ -38,16 +38,15 @@ func ChainOf(d *results.Detail, f *results.Failure) *Chain {
 	return c
 }
 
-// Twins returns a case for each fault that the run's own twin has kept, in order. Each lacks just that fault. The
-// failure needs the fault if its case passes.
+// Twins returns a case for each fault but the last, in order. Each lacks just that fault, and the failure needs the
+// fault if its case passes. There are none unless the run's own twin lacks just the last fault.
 func (c *Chain) Twins(own *plan.Twin) (cases []plan.Case) {
-	if own == nil || own.Redraw != 0 || len(c.links) > MaxLinks {
+	n := len(c.links)
+	if n == 0 || n > MaxLinks || own == nil || *own != (plan.Twin{Faults: c.links[n-1].order}) {
 		return nil
 	}
-	for _, l := range c.links {
-		if l.order < own.Faults {
-			cases = append(cases, c.without(l))
-		}
+	for _, l := range c.links[:n-1] {
+		cases = append(cases, c.without(l))
 	}
 	return cases
 }
