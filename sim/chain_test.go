@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,6 +29,28 @@ func shelf(w *sim.World) {
 	})
 	w.Inject(sim.Plan{"kill shelf at start of 1st write of shelf for 100ms", "kill shelf at 20s for 100ms"})
 	w.Run(30 * time.Second)
+}
+
+// The record is written in two parts, and the next one is glued to a torn one. Both runs take the same branches there.
+func TestReportShowsTheWriteThatAnEarlierFaultHasTorn(t *testing.T) {
+	report, _ := minimizedIn(t, func(w *sim.World) {
+		w.Node("diary", func(context.Context, *sim.Node) error {
+			if text, _ := os.ReadFile("diary"); strings.Contains(string(text), "day: day: ") {
+				w.Error("the diary is damaged")
+			}
+			f, _ := os.OpenFile("diary", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+			for range time.Tick(time.Second) {
+				f.WriteString("day: ")
+				f.WriteString("rain\n")
+			}
+			return nil
+		})
+		w.Inject(sim.Plan{"kill diary at start of 4th write of diary for 1ms", "kill diary at 9500ms for 1ms"})
+		w.Run(20 * time.Second)
+	})
+	if !regexp.MustCompile(`writes 5 bytes to diary: day.*\n.* fault 1 `).MatchString(report) {
+		t.Errorf("the report lacks the write before the first fault:\n%s", report)
+	}
 }
 
 func TestReportShowsWhatAnEarlierFaultHasChanged(t *testing.T) {

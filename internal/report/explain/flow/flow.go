@@ -171,7 +171,7 @@ func Filter[T any](list []T, keep func(T) bool) (kept []T) {
 }
 
 // First returns the first item that passes a test, or nil.
-func First(items []*Item, wanted func(*Item) bool) *Item {
+func First[T any](items []*T, wanted func(*T) bool) *T {
 	if i := slices.IndexFunc(items, wanted); i >= 0 {
 		return items[i]
 	}
@@ -179,7 +179,7 @@ func First(items []*Item, wanted func(*Item) bool) *Item {
 }
 
 // Last returns the last item that passes a test, or nil.
-func Last(items []*Item, wanted func(*Item) bool) *Item {
+func Last[T any](items []*T, wanted func(*T) bool) *T {
 	for _, it := range slices.Backward(items) {
 		if wanted(it) {
 			return it

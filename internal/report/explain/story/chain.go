@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/report/explain/action"
+	"github.com/terrella-go/terrella/internal/report/explain/flow"
 )
 
 // The faults of a chain share chainRoom lines for what they have changed, but none gets more than linkRoom.
@@ -27,6 +28,8 @@ type step struct {
 	Event
 	// passing is how many of the twins and controls do such a thing at any time. What they do is seldom the mistake.
 	passing int
+	// isOfTest says that a client takes it, or a line of a test.
+	isOfTest bool
 }
 
 // A census counts the passing runs that have each class of action, and that take each branch.
@@ -76,11 +79,15 @@ func (t *builder) links(known Known) (chain []*link) {
 	if len(chain) < 2 {
 		return nil
 	}
+	isClient := make(map[string]bool)
+	for node := range t.Up {
+		isClient[node] = t.machine(node, false).Client
+	}
 	var taken []step // if a step needs several faults, it counts for the last of them
 	for i, l := range slices.Backward(chain) {
 		for _, s := range slices.Concat(l.newActions(passing), l.newBranches(passing)) {
 			if !slices.ContainsFunc(taken, s.repeats) {
-				s.Link = i + 1
+				s.Link, s.isOfTest = i+1, inTest(s.Place) || isClient[s.Node]
 				l.steps, taken = append(l.steps, s), append(taken, s)
 			}
 		}
@@ -108,7 +115,7 @@ func moreTelling(a, b step) int {
 		return -1
 	}
 	return cmp.Or(
-		last(inTest(a.Place), inTest(b.Place)), cmp.Compare(a.passing, b.passing),
+		last(a.isOfTest, b.isOfTest), cmp.Compare(a.passing, b.passing),
 		last(a.Kind == Branch, b.Kind == Branch), cmp.Compare(a.At, b.At),
 	)
 }
@@ -121,7 +128,7 @@ func (l *link) newActions(passing census) (steps []step) {
 		if !d.isNew() || isPacket || d.kind == action.Process && l.isByFault(d.first) {
 			continue
 		}
-		s := step{l.eventOf(d.own[0][0]), passing.classes[classOf(d.own[0][0], l.End)]}
+		s := step{Event: l.eventOf(d.own[0][0]), passing: passing.classes[classOf(d.own[0][0], l.End)]}
 		s.Counts = &[2]int{d.total, d.counts[1]}
 		steps = append(steps, s)
 	}
@@ -131,9 +138,37 @@ func (l *link) newActions(passing census) (steps []step) {
 // newBranches does the same for branches.
 func (l *link) newBranches(passing census) (steps []step) {
 	for _, b := range addBranches(nil, l.foldErrors(l.unusual)) {
-		steps = append(steps, step{l.describeBranch(b), passing.places[b.Place]})
+		steps = append(steps, step{Event: l.describeBranch(b), passing: passing.places[b.Place]})
 	}
 	return steps
+}
+
+// changedFiles returns the change of a file that the fault has come right after, and the first one afterwards whose data
+// the twin lacks. Damage that waits for a restart often lies there, although the same lines run in both.
+func (l *link) changedFiles() (events []Event) {
+	inTwin := make(map[string]bool)
+	for _, a := range l.twin.Actions {
+		if slices.Contains(ofFiles, a.Kind) {
+			inTwin[dataOf(a)] = true
+		}
+	}
+	changes := flow.Filter(l.Actions, func(a *action.Action) bool {
+		isOfVictim := slices.Contains(ofFiles, a.Kind) && slices.Contains(l.fault.Nodes, a.From)
+		return isOfVictim && a.Place != "" && l.fault.At-together < a.At && a.At <= l.last
+	})
+	before := flow.Last(changes, func(a *action.Action) bool { return a.Event < l.fault.Event })
+	after := flow.First(changes, func(a *action.Action) bool { return a.Event > l.fault.Event && !inTwin[dataOf(a)] })
+	for _, a := range []*action.Action{before, after} {
+		if a == nil {
+			continue
+		}
+		e := l.eventOf(a)
+		if data := brief(a.Field("data")); data != "" {
+			e.Text += ": " + data
+		}
+		events = append(events, e)
+	}
+	return events
 }
 
 // isLongChain reports whether the last fault has to share the room with the others. In a shorter chain, the sections on
@@ -147,6 +182,9 @@ func (d *draft) chainEvents() (events []Event) {
 		events = append(events, d.eventOf(l.fault))
 		if l.builder == d.builder && !d.isLongChain() {
 			continue
+		}
+		if room == linkRoom {
+			events = append(events, l.changedFiles()...)
 		}
 		for _, s := range l.steps[:min(len(l.steps), room)] {
 			events = append(events, s.Event)
