@@ -21,6 +21,8 @@ func (w *Workload) Anomaly(kind string, sc *Scenario, interrupted bool) plan.Ano
 	a := plan.Anomaly{Kind: kind, Request: names[0]}
 	if sc.IsBurst() {
 		a.With = plan.WithBurst
+	} else if sc.Rollout != nil {
+		a.With = plan.WithDeploy
 	} else if w.hasRace(sc, true) {
 		a.With, a.Interrupted = names[len(names)-1], interrupted
 	}
@@ -139,6 +141,9 @@ func (j *judge) lead(o order) string {
 	text := j.describeCalls(calls)
 	if sc.Job != "" && len(calls) > 0 && calls[0].Step == 0 {
 		text += fmt.Sprintf(", and a job ran within %s", source.Span(Skipped(sc.Steps)))
+	}
+	if sc.Rollout != nil {
+		text += ". It was sent " + sc.Rollout.String()
 	}
 	text = strings.ToUpper(text[:1]) + text[1:] + "."
 	for i, c := range o.calls {

@@ -27,7 +27,7 @@ type blindSpot struct {
 func (s *Spec) withBlindSpots(h History, v Verdict) Verdict {
 	deciding := v.judge
 	v.judge = nil
-	if !v.DataIsRight() || s.missing != nil {
+	if !v.DataIsRight() || s.missing != nil || h.Scenario.Rollout != nil { // the worlds without a deploy show those
 		return v
 	}
 	var races []Finding

@@ -47,6 +47,9 @@ func (s *Spec) orders(h History, delayed bool) (all []order) {
 			}
 		}
 	})
+	if h.Scenario.Rollout != nil {
+		all = inEitherRelease(all)
+	}
 	slices.SortStableFunc(all, func(a, b order) int { return len(b.calls) - len(a.calls) })
 	return all
 }

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ import (
 type Scenario struct {
 	Setup []int
 	Steps []Step
+	// Rollout is nil unless its request is sent during a deploy.
+	Rollout *plan.Rollout `json:",omitempty"`
 	// Finals are sent after healing. The first repeats a request of the steps with a new value. If that changes
 	// nothing, there may be a second that does, and so reaches the workers.
 	Finals []Input
@@ -53,6 +56,9 @@ func (sc *Scenario) IsBurst() bool {
 
 // Check returns an error unless the test lists all requests of a scenario, and one of them writes.
 func (w *Workload) Check(named plan.Scenario) error {
+	if named.Rollout != nil && w.Deploy == nil {
+		return errors.New("the scenario has a deploy, but the test names no new release")
+	}
 	writes := false
 	for _, step := range named.Steps {
 		i := w.index(step.Request)
@@ -85,7 +91,9 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			return sc
 		}
 		s.chooseFinals(p, sc)
-		s.findWorkers(p, sc)
+		if sc.Rollout == nil { // the new release has other sites
+			s.findWorkers(p, sc)
+		}
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)
 		} else if sc.Works {
@@ -98,6 +106,9 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 // resolve leaves out the final requests.
 func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 	sc := &Scenario{Settle: p.settle, MayExit: p.exits, successes: p.successes}
+	if sc.Rollout = named.Rollout; sc.Rollout != nil {
+		sc.successes = nil // those of the new release may look otherwise
+	}
 	for _, step := range named.Steps {
 		if step.Test != "" {
 			continue
@@ -189,6 +200,7 @@ func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
 			}
 			if t == p.best(t.action) {
 				l.addPairs(t)
+				l.addRollouts(t)
 			}
 		}
 		return l.list
@@ -236,10 +248,7 @@ func (l *lister) addJobs(t *trial) {
 	first := l.send(t.action, plan.Afterwards)
 	alone := l.describe(results.Alone, results.SameRows, t.setup, first)
 	for _, found := range t.jobs {
-		var skips []plan.Step
-		for _, step := range found.skips {
-			skips = append(skips, plan.Step{Skip: plan.Duration(step.Skip)})
-		}
+		skips := found.steps()
 		l.add(results.Job, results.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
 		var setup []int // that gives the job its work
 		if found.isOwn {
@@ -257,6 +266,14 @@ func (l *lister) addJobs(t *trial) {
 			}
 		}
 	}
+}
+
+// steps returns the skips that lead to a job, as a scenario has them.
+func (j *job) steps() (skips []plan.Step) {
+	for _, step := range j.skips {
+		skips = append(skips, plan.Step{Skip: plan.Duration(step.Skip)})
+	}
+	return skips
 }
 
 // addPairs adds the races of a write with each later write, and with the reads that show its effect.

@@ -20,6 +20,7 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	model := s.learn(p.scripts, AfterHours)
 	masks := model.Masks()
 	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Warnings: warningsOf(masks)}
+	c.HasDeploy = s.Deploy != nil
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)
 	for _, name := range masks.Background {
 		c.Masked = append(c.Masked, "some rows of "+name)

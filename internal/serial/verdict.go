@@ -44,7 +44,7 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 		v := s.judgeReadings(h)
 		s.judgeRetry(h, &v)
 		s.adviseIgnore(h, &v)
-		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h))
+		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h), s.deployFindings(h))
 		s.addFacts(h, &v)
 		return s.withBlindSpots(h, v)
 	})

@@ -14,6 +14,8 @@ type Workload struct {
 	Ignore  []string
 	// Pair is zero unless the actions come from an existing test.
 	Pair Pair
+	// Deploy is nil unless the test names a new release.
+	Deploy *Deploy
 }
 
 // An Action is a request or a function that the test lists. Others know it by its index.

@@ -400,6 +400,7 @@ func (s *Stack) Upgrade(revision string, services ...string) error {
 				r.Name, heir.Name)
 		}
 		for _, n := range r.nodes {
+			control.OfWorld(s.world).NoteUpgrade(n.Name(), cmp.Or(revision, "the working tree"))
 			control.OfNode(n).ReplaceSteps(s.steps(r, revision))
 			if err := s.await(r, n, true); err != nil {
 				return err

@@ -60,7 +60,8 @@ type Serial[C any] struct {
 	// says that the program has given a request up and undone it, so that such a row is all that may be left of it.
 	// A report offers the entries for a difference that looks like bookkeeping.
 	Ignore []string
-	// Storm limits the faults. By default, no clock jumps, and no outside service crashes.
+	// Storm limits the faults. By default, no clock jumps, and no outside service crashes. If its Versions name a new
+	// release, each request is also sent at each stage of the deploy to that release.
 	Storm sim.Storm
 }
 
@@ -104,9 +105,14 @@ func (l Serial[C]) runAlone(w *sim.World, s System[C]) {
 	over, end := context.WithCancel(context.Background())
 	defer end()
 	s.Timeout = cmp.Or(s.Timeout, 30*time.Second) // longer than the program's own timeouts, so that they fire
+	clients := newSerialClients(&run[C]{System: s, w: w, over: over}, actions, listed, l.State)
+	var texts []string
+	for _, a := range actions {
+		texts = append(texts, a.Request)
+	}
 	scenario.Run(w, scenario.Test{
 		Workload: serial.Workload{Actions: listed, Ignore: l.Ignore}, Storm: l.Storm,
-		Clients:  newSerialClients(&run[C]{System: s, w: w, over: over}, actions, listed, l.State),
+		Clients: clients, Servers: len(s.Servers), AwaitServers: clients.awaitServers, Texts: texts,
 		Duration: cmp.Or(s.Duration, time.Minute), Recovery: cmp.Or(s.Recovery, 2*time.Minute),
 		RunsAllRecovery: s.Recovery > 0,
 	})

@@ -120,11 +120,23 @@ func (s *serialClients[C]) Connect(count int) (err error) {
 		if err != nil {
 			continue
 		}
-		s.run.repeat(time.Minute, func(*errorCounts) bool {
-			_, err = on(s, number, func(ctx context.Context, conn C) (any, error) { return nil, s.listens(ctx, conn) })
-			return err == nil
-		})
+		err = s.await(number)
 	}
+	return err
+}
+
+func (s *serialClients[C]) awaitServers() {
+	for number := range s.tasks {
+		_ = s.await(number) // its next request shows what is wrong
+	}
+}
+
+// await returns an error unless the server of a client listens within a minute.
+func (s *serialClients[C]) await(number int) (err error) {
+	s.run.repeat(time.Minute, func(*errorCounts) bool {
+		_, err = on(s, number, func(ctx context.Context, conn C) (any, error) { return nil, s.listens(ctx, conn) })
+		return err == nil
+	})
 	return err
 }
 

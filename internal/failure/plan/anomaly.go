@@ -33,6 +33,9 @@ const UncheckedWrite = "unchecked write"
 // WithBurst stands for the other requests of a burst.
 const WithBurst = "a burst"
 
+// WithDeploy stands for a deploy during which the request was sent, and WithMigration for one after its work was done.
+const WithDeploy, WithMigration = "a deploy", "a later deploy"
+
 // ClientView is what a client has learnt of its request.
 type ClientView string
 
@@ -95,7 +98,13 @@ func (a Anomaly) Adding(more ...Difference) Anomaly {
 // Title says what went wrong with which request, as in "lost effect: POST /orders → accepted".
 func (a Anomaly) Title() string {
 	text := a.Kind + ": " + a.Request
-	if a.With != "" {
+	switch a.With {
+	case "":
+	case WithDeploy:
+		text += " during a deploy"
+	case WithMigration:
+		text += " before a deploy"
+	default:
 		text += " racing with " + a.With
 	}
 	switch a.Client {

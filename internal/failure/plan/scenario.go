@@ -13,6 +13,8 @@ import (
 // A Scenario is the list of steps that a world of workload.Serial takes. It never changes once it is made.
 type Scenario struct {
 	Steps []Step `json:"steps"`
+	// Rollout is nil unless the scenario sends its request during a deploy.
+	Rollout *Rollout `json:"rollout,omitempty"`
 }
 
 // A Step sends a request, or skips ahead in time so that scheduled jobs run.
@@ -72,6 +74,9 @@ func (s Scenario) String() string {
 	for _, step := range s.Steps {
 		parts = append(parts, step.String())
 	}
+	if s.Rollout != nil {
+		parts = append(parts, s.Rollout.String())
+	}
 	return strings.Join(parts, ", ")
 }
 
@@ -126,6 +131,8 @@ func (s Scenario) check() error {
 			"of that test, and one of them has to be the request at which the test stops")
 	case skipped > MaxSkipped:
 		return fmt.Errorf("plan.scenario skips more than %s", source.Span(MaxSkipped))
+	case s.Rollout != nil:
+		return s.Rollout.check(s)
 	}
 	return nil
 }

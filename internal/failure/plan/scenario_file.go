@@ -16,6 +16,8 @@ type StoredScenario struct {
 	OtherValue bool `json:"other_value,omitempty"`
 
 	Steps []Step `json:"steps,omitempty"`
+	// Rollout may go with either form.
+	Rollout *Rollout `json:"rollout,omitempty"`
 }
 
 const retried = "retried"
@@ -25,7 +27,7 @@ func (s *Scenario) stored() *StoredScenario {
 	if s == nil {
 		return nil
 	}
-	short := new(StoredScenario)
+	short := &StoredScenario{Rollout: s.Rollout}
 	for _, step := range s.Steps {
 		if step.Start == Retry {
 			short.Timing = retried
@@ -38,7 +40,7 @@ func (s *Scenario) stored() *StoredScenario {
 	if steps, err := short.steps(); err == nil && slices.Equal(steps, s.Steps) {
 		return short
 	}
-	return &StoredScenario{Steps: s.Steps}
+	return &StoredScenario{Steps: s.Steps, Rollout: s.Rollout}
 }
 
 // scenario is the inverse of [Scenario.stored].
@@ -50,7 +52,7 @@ func (s *StoredScenario) scenario() (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	scenario := &Scenario{Steps: steps}
+	scenario := &Scenario{Steps: steps, Rollout: s.Rollout}
 	return scenario, scenario.check()
 }
 

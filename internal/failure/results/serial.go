@@ -126,6 +126,7 @@ const (
 	Batch                    // two requests, so that a worker finds two rows waiting
 	Job                      // one request, and scheduled work after it
 	Burst                    // more requests at once than a pool has connections
+	Deploy                   // one request at a stage of a deploy, without any fault
 )
 
 // An Overlap says how much data two requests have in common.
@@ -156,6 +157,8 @@ type Comparison struct {
 	Warnings []string `json:"Doubts,omitempty"`
 	// Unsent has a sentence for each request that can't even be sent.
 	Unsent []string `json:",omitempty"`
+	// HasDeploy says that the requests are sent during a deploy too.
+	HasDeploy bool `json:",omitempty"`
 	// Waited is how long the system gets for late work.
 	Waited time.Duration
 	// Tests is how many existing tests the requests come from, or 0.
@@ -181,3 +184,6 @@ const ResponseTable = "response to "
 
 // IgnoreLine returns the field of workload.Serial that has some entries.
 func IgnoreLine(entries []string) string { return fmt.Sprintf("Ignore: %#v", entries) }
+
+// HasFaults reports whether a sweep injects any into such a scenario.
+func (p Purpose) HasFaults() bool { return p != AtOnce && p != Burst && p != Deploy }

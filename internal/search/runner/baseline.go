@@ -106,7 +106,11 @@ func (s *testSearch) hasSought(a plan.Anomaly) bool {
 		return false
 	}
 	for _, name := range []string{a.Request, a.With} {
-		if name == "" || name == plan.WithBurst {
+		isOfDeploy := name == plan.WithDeploy || name == plan.WithMigration
+		if isOfDeploy && !c.HasDeploy {
+			return false
+		}
+		if name == "" || name == plan.WithBurst || isOfDeploy {
 			continue
 		}
 		i := slices.IndexFunc(c.Subjects, func(subject results.Subject) bool { return subject.Name == name })

@@ -75,6 +75,8 @@ func (r *requestPlan) startScenario(s *results.Scenario) []*injection {
 		return []*injection{r.injection(s, r.demote(max(rankOfRace(s, race), atWrite), s.Code))}
 	case results.Burst:
 		return []*injection{r.injection(s, r.demote(second, s.Code))}
+	case results.Deploy:
+		return []*injection{r.injection(s, atWrite)}
 	case results.Batch:
 		return nil
 	}
@@ -178,7 +180,7 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 	}
 	inBackground := slices.ContainsFunc(o.Sweep.OfRequest, func(f faults.RequestFault) bool { return f.Writes && !f.Awaited })
 	for _, s := range r.list {
-		getsFaultsNow := s.Purpose != results.AtOnce && s.Purpose != results.Burst && s.Reverse == "" && !r.foreign[s]
+		getsFaultsNow := s.Purpose.HasFaults() && s.Reverse == "" && !r.foreign[s]
 		if getsFaultsNow && s.Opening == in.scenario.Opening {
 			list = append(list, r.injectionsInto(s, o.Sweep.OfRequest)...)
 		}

@@ -20,6 +20,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"reflect"
 	"slices"
 	"time"
 
@@ -99,7 +100,7 @@ func (s *Sweep) first() *injection {
 		listed.Purpose = results.Race
 	}
 	for _, other := range told.Scenarios {
-		if slices.Equal(other.Steps, s.Scenario.Steps) {
+		if reflect.DeepEqual(other.Scenario, *s.Scenario) {
 			listed = other
 		}
 	}
@@ -109,7 +110,7 @@ func (s *Sweep) first() *injection {
 	s.planner.requests = requests
 	if s.Scenario.HasTest() { // this baseline is the first world of its pair
 		requests.tried[listed.Opening] = true
-	} else if listed.Purpose == results.AtOnce || listed.Purpose == results.Burst {
+	} else if !listed.Purpose.HasFaults() {
 		s.planner.queue = requests.start()
 	}
 	return &injection{scenario: requests.list[0], isBaseline: true}

@@ -47,6 +47,9 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		ref.Shown = f.trace(script.Steps[0].Input)
 		return ref
 	}
+	if script.Upgrade == serial.UpgradeFirst {
+		f.upgrade(-1)
+	}
 	allWrites, stopAll := f.watchWrites()
 	defer stopAll()
 	writes, stop := f.watchWrites()
@@ -57,6 +60,10 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	time.Sleep(work)
 	if script.ReadAfter > 0 {
 		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
+	}
+	if script.Upgrade == serial.UpgradeLast {
+		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textOf(script.Steps)
+		f.upgrade(-1)
 	}
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
@@ -171,7 +178,7 @@ func (f *follower) explore() {
 func (f *follower) isTrial() bool {
 	isRequest := func(step serial.Step) bool { return !step.IsSkip() }
 	hasSecond := len(f.script.Steps) > 0 && slices.ContainsFunc(f.script.Steps[1:], isRequest)
-	return f.script.Ending == serial.Extended && f.script.Twin == serial.Twin{} && !hasSecond
+	return f.script.Ending == serial.Extended && f.script.Twin == serial.Twin{} && !hasSecond && f.script.Upgrade == 0
 }
 
 // watchWrites is like that of the world if the script is a trial. Otherwise it notes nothing.

@@ -2,8 +2,8 @@
 // steps those are, and judges what they leave.
 //
 // All worlds begin with the requests that prepare their data, and then read the start from which changes count. A
-// reference sends its requests one at a time (reference.go). Any other world takes its steps during a storm (steps.go),
-// waits until its data looks right, sends a final request, and lets hours pass (check.go).
+// reference sends its requests one at a time (reference.go). Any other world takes its steps during a storm (steps.go)
+// or a deploy (rollout.go), waits until its data looks right, sends a final request, and lets hours pass (check.go).
 package scenario
 
 import (
@@ -36,7 +36,13 @@ const usualClients = 2
 type Test struct {
 	serial.Workload
 	Clients Clients
-	Storm   sim.Storm
+	// These are needed only for a deploy. Servers is how many addresses the clients have, and AwaitServers waits a
+	// while for those to listen again. Texts has the request of each action as the test lists it, or "".
+	Servers      int
+	AwaitServers func()
+	Texts        []string
+
+	Storm sim.Storm
 	// Duration is how long a fault may last, and Recovery how long the system may take after that.
 	Duration, Recovery time.Duration
 	// RunsAllRecovery says that no part of Recovery may be skipped, because the test has asked for that time.
@@ -51,13 +57,15 @@ type run struct {
 	settle time.Duration
 	reader
 	waiting
+	rollout
 }
 
 // Run is called by the test's function.
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
 	r.stores = NewStores(r.inside, t.Ignore)
-	sequences, settle := r.inside.Begin(t.Workload)
+	r.Deploy = r.findRollout()
+	sequences, settle := r.inside.Begin(r.Workload)
 	r.settle = settle
 	r.connect(sequences)
 	setupError := r.setUp(r.inside.Setup())
@@ -72,7 +80,11 @@ func Run(w *sim.World, t Test) {
 	}
 	r.mayExit = scenario.MayExit
 	c := &check{run: r, history: serial.History{Seed: w.Seed(), Scenario: scenario, Began: r.stored.Began()}}
-	c.takeSteps(delay)
+	if scenario.Rollout != nil {
+		c.takeRollout()
+	} else {
+		c.takeSteps(delay)
+	}
 	c.judge()
 }
 

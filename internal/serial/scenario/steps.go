@@ -70,6 +70,7 @@ func (c *check) takeSteps(delay time.Duration) {
 // without faults would explain.
 func (r *run) storm() sim.Storm {
 	storm := r.Storm
+	storm.Versions = nil // no reference explains an upgrade at a random moment
 	if storm.Nodes == nil {
 		storm.Nodes = api.HandlesOf[*sim.Node](r.inside.Targets())
 	}

@@ -39,7 +39,7 @@ func (c *Container) SetBoot(boot func(context.Context) error) {
 // Version returns what upgrades machines to a program, for a storm or a plan. It leaves those alone that run other
 // packages. It returns nil if the name is no path of a program.
 func (r *Runtime) Version(name string) (upgrade func(machine string)) {
-	if !strings.Contains(name, "/") && !strings.HasPrefix(name, ".") {
+	if !isPath(name) {
 		return nil
 	}
 	version := r.Link(control.Program{Path: name})
@@ -62,4 +62,38 @@ func (r *Runtime) Version(name string) (upgrade func(machine string)) {
 			c.ReplaceSteps(steps)
 		}
 	}
+}
+
+func isPath(version string) bool {
+	return strings.Contains(version, "/") || strings.HasPrefix(version, ".")
+}
+
+// InRelease returns the steps of a node in which each program is the last of some versions with its package. It also
+// returns the versions that the node does not run yet.
+func (r *Runtime) InRelease(n *node.Node, versions []string) (steps []control.Step, programs []string) {
+	c := Of(n)
+	if c == nil {
+		return nil, nil
+	}
+	newest := func(p control.Program) control.Program {
+		now := link.Find(r.build(p))
+		for _, name := range slices.Backward(versions) {
+			if !isPath(name) {
+				continue
+			}
+			version := r.Link(control.Program{Path: name})
+			if now == nil || version == nil || now.Package != version.Package {
+				continue
+			}
+			if version != now {
+				p, programs = control.Program{Path: name}, append(programs, name)
+			}
+			break
+		}
+		return p
+	}
+	for _, s := range c.CurrentSteps() {
+		steps = append(steps, s.WithPrograms(newest))
+	}
+	return steps, slices.Compact(programs)
 }

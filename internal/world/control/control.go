@@ -56,6 +56,8 @@ type Inside interface {
 	Patience(property string, within time.Duration) time.Duration
 	// Shorten does the same for a wait that lets results settle before they are checked.
 	Shorten(d time.Duration) time.Duration
+	// NoteUpgrade tells reports that a node is about to get another release.
+	NoteUpgrade(node, release string)
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
 	Hangs(waited time.Duration) bool
 	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".

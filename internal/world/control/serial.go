@@ -132,6 +132,12 @@ type Serial interface {
 
 	// Targets returns the nodes of a storm that the test has not limited.
 	Targets() []api.Node
+	// Upgradable returns the nodes that some versions would give another program, in the order in which they were added.
+	// If names is not nil, it has the only nodes that count. Upgrade does so for one of them.
+	Upgradable(names, versions []string) ([]api.Node, error)
+	Upgrade(node string, versions []string)
+	// IsJob reports whether the program of a node has finished, as a migration does.
+	IsJob(node string) bool
 	// NeedsCatalogs reports whether a sweep may want to know what the requests touch. It can tell only once it has got
 	// the catalogs of all servers that have one.
 	NeedsCatalogs() bool

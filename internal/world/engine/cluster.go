@@ -64,7 +64,7 @@ func (c cluster) Version(name string) (upgrade func(machine string)) {
 		n := nodeOf(c.nodes.Named(machine))
 		n.setBoot(boot)
 		if n.Running() {
-			n.Upgrade(boot)
+			n.restartWith(boot)
 		}
 	}
 }

@@ -26,6 +26,7 @@ func (n *Node) UpgradeTo(program string) {
 		n.world.misused("UpgradeTo: node %s runs no program by its path; use Upgrade", n.Name())
 	}
 	steps[len(steps)-1].Program.Path = program
+	n.world.noteUpgrade(n.node, program)
 	c.ReplaceSteps(steps)
 }
 

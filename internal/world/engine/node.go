@@ -164,6 +164,11 @@ func (n *Node) Resume() { n.node.Resume() }
 
 // Upgrade implements [api.Node].
 func (n *Node) Upgrade(boot api.Boot) {
+	n.world.noteUpgrade(n.node, "")
+	n.restartWith(boot)
+}
+
+func (n *Node) restartWith(boot api.Boot) {
 	n.Stop()
 	n.setBoot(boot)
 	n.Restart()

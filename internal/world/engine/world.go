@@ -71,6 +71,7 @@ type World struct {
 	explained   explanation // the latest of a checker
 	roles       map[string]api.Role
 	versions    map[string]api.Boot
+	upgrades    []trace.Upgrade
 	disks       *disk.Options // nil unless SetDisks has chosen them
 	trusted     []byte        // see control.World.Trust
 	clients     clients

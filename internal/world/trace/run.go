@@ -58,6 +58,8 @@ type Meta struct {
 	Changes []ChangeLog `json:"changes,omitempty"`
 	// Replicated are the run's servers that have standbys.
 	Replicated []Replicated `json:"replicated,omitempty"`
+	// Upgrades are those of nodes, in order, apart from the ones that are faults.
+	Upgrades []Upgrade `json:"upgrades,omitempty"`
 	// Told is the story of the failure as package story keeps it.
 	Told json.RawMessage `json:"told,omitempty"`
 }
@@ -260,4 +262,11 @@ func (r *Run) DecisiveStep(failure uint64) uint64 {
 		}
 	}
 	return step
+}
+
+// An Upgrade is the moment at which a node is stopped to get another release. The name of that may be empty.
+type Upgrade struct {
+	Node    string        `json:"node"`
+	At      time.Duration `json:"at"`
+	Release string        `json:"release,omitempty"`
 }

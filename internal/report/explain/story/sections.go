@@ -53,6 +53,7 @@ var eventSections = []section{
 	{"data", anyLayout &^ ofInvariant, func(d *draft) []Event { return d.data }},
 	{"last writers", ofDifferences | ofChain, (*draft).lastWriters},
 	{"databases", anyLayout, func(d *draft) []Event { return d.evidence(d.account) }},
+	{"upgrades", anyLayout, (*draft).upgrades},
 	{"failovers", anyLayout, (*draft).handovers},
 }
 

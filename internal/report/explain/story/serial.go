@@ -35,7 +35,7 @@ func (t *builder) fillSerial(s *Story, known Known, workers []stuckWorker) {
 	s.Departure = slices.Concat(t.describeRace(d), t.describeMissing(d), t.describeExtra(d))
 	faults := slices.Concat(t.faults(), t.exits())
 	steps := t.stepEvents(t.chooseSteps(d, faults), d)
-	s.Events = inOrder(slices.Concat(t.clientRequests(d), faults, steps, t.missingWrites(d)))
+	s.Events = inOrder(slices.Concat(t.clientRequests(d), t.upgrades(), faults, steps, t.missingWrites(d)))
 	if t.Run.Code == nil {
 		return
 	}

@@ -1,0 +1,3 @@
+// Package deploys has a small blog whose next release changes its tables, in ways that are safe and in ways that are
+// not. Its tests send the same requests at each stage of that deploy, and have no check of their own.
+package deploys
