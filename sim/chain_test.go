@@ -65,3 +65,18 @@ func TestReportShowsWhatAnEarlierFaultHasChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestReportShowsAnUpgrade(t *testing.T) {
+	report, _ := minimizedIn(t, func(w *sim.World) {
+		n := w.Node("a", func(ctx context.Context, _ *sim.Node) error {
+			<-ctx.Done()
+			return nil
+		})
+		w.Run(time.Second)
+		n.Upgrade(func(context.Context, *sim.Node) error { panic("the new release does not start") })
+		w.Run(time.Second)
+	})
+	if !regexp.MustCompile(`1.000s +a +is upgraded`).MatchString(report) {
+		t.Errorf("the report lacks the upgrade:\n%s", report)
+	}
+}

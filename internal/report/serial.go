@@ -18,6 +18,7 @@ type Serial struct {
 	Comparison *results.Comparison // nil if there were none
 	warnings   []string
 	late       int           // worlds
+	deploys    int           // worlds
 	slowest    time.Duration // until the data was right
 	slowestIn  string
 	pairs      pairs
@@ -33,6 +34,9 @@ func (s *Serial) add(o *pool.Outcome) {
 		if !slices.Contains(s.warnings, warning) {
 			s.warnings = append(s.warnings, warning)
 		}
+	}
+	if c := o.Case; c.Scenario != nil && c.Scenario.Rollout != nil {
+		s.deploys++
 	}
 	if o.Serial.Late {
 		s.late++
@@ -69,6 +73,9 @@ func (s *Serial) Lines(verbose bool) (lines []string) {
 		compared = append(compared, "and "+source.Count(others, "table")+" that no request changes")
 	}
 	list(fmt.Sprintf("compared for %v", c.Waited.Round(time.Minute)), compared)
+	if c.HasDeploy {
+		lines = append(lines, "a write was sent during the deploy in "+source.Count(s.deploys, "world"))
+	}
 	if verbose {
 		list("ids that are matched up", byTable(c.IDs))
 		list("times that may differ by the delays", byTable(c.Times))

@@ -143,7 +143,7 @@ func (j *judge) lead(o order) string {
 		text += fmt.Sprintf(", and a job ran within %s", source.Span(Skipped(sc.Steps)))
 	}
 	if sc.Rollout != nil {
-		text += ". It was sent " + sc.Rollout.String()
+		text += ". It was sent " + sc.Rollout.Stage()
 	}
 	text = strings.ToUpper(text[:1]) + text[1:] + "."
 	for i, c := range o.calls {

@@ -38,20 +38,23 @@ const (
 // IsMixed reports whether both releases run.
 func (r *Rollout) IsMixed() bool { return r != nil && r.Upgraded > 0 }
 
-// String completes the name of a request.
+// Stage says when the request is sent, as in "just before the upgrade".
+func (r *Rollout) Stage() string {
+	switch {
+	case r.IsMixed():
+		return fmt.Sprintf("after the upgrade of %s, with its work left to the %s release",
+			source.Count(r.Upgraded, "node"), r.Worker)
+	case r.Stopped > 0:
+		return "just before the upgrade, with " + source.Count(r.Stopped, "node") + " stopped"
+	}
+	return "just before the upgrade"
+}
+
+// String differs for all rollouts.
 func (r *Rollout) String() string {
-	parts := []string{"just before the upgrade"}
-	if r.IsMixed() {
-		parts = []string{
-			"after the upgrade of " + source.Count(r.Upgraded, "node"),
-			fmt.Sprintf("with its work left to the %s release", r.Worker),
-		}
-	}
-	if r.Stopped > 0 {
-		parts = append(parts, "with "+source.Count(r.Stopped, "node")+" stopped")
-	}
+	parts := []string{r.Stage()}
 	if r.Delay > 0 {
-		parts = append(parts, source.Span(time.Duration(r.Delay))+" later")
+		parts = append(parts, "put off by "+time.Duration(r.Delay).String())
 	}
 	if r.Client > 0 {
 		parts = append(parts, "from the second client")

@@ -1,0 +1,98 @@
+package effects
+
+import (
+	"context"
+	"net/http"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+// A release of a shop has an API, which gives each order a status, and a worker, which ships those with another.
+type release struct {
+	writes string
+	ships  []string
+	// batch is what its shipments have, and migrate is run when the API starts. Both may be missing.
+	batch   string
+	migrate func(*data)
+}
+
+func (r release) boot(db *database, every time.Duration) func(context.Context, *sim.Node) error {
+	return func(ctx context.Context, n *sim.Node) error {
+		if n.Name() == "worker" {
+			go r.work(db, every)
+		} else {
+			go r.serve(db)
+		}
+		<-ctx.Done()
+		return nil
+	}
+}
+
+func (r release) serve(db *database) {
+	if r.migrate != nil {
+		db.retry(r.migrate)
+	}
+	shop{order: func(db *database, key string) error {
+		return db.do(func(d *data) { d.add(key).Status = r.writes })
+	}}.serve(db)
+}
+
+func (r release) work(db *database, every time.Duration) {
+	for range time.Tick(every) {
+		db.do(func(d *data) {
+			for _, o := range d.Orders {
+				for _, status := range r.ships {
+					if o.Status == status {
+						o.Status, d.Shipments = "shipped", append(d.Shipments, shipment{Order: o.ID, Batch: r.batch})
+					}
+				}
+			}
+		})
+	}
+}
+
+// testDeploy expects a failure that matches a pattern, or none for "". The worker has a round at some interval.
+func testDeploy(t *testing.T, next release, every time.Duration, expect string) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
+		db, old := new(database), release{writes: "placed", ships: []string{"placed"}}
+		w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+		w.Node("api", old.boot(db, every))
+		w.Node("worker", old.boot(db, every))
+		w.Version("next", next.boot(db, every))
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{
+				Requests: []string{"POST /orders/$value"}, State: db.state,
+				Storm: sim.Storm{Kinds: []string{"reset-conns"}, Versions: []string{"next"}},
+			})
+	})
+}
+
+func TestNewWorkerThatIgnoresOldOrders(t *testing.T) {
+	testDeploy(t, release{writes: "open", ships: []string{"open"}}, time.Second, `shipments lacks a row|status`)
+}
+
+func TestNewNightlyJobThatIgnoresOldOrders(t *testing.T) {
+	testDeploy(t, release{writes: "open", ships: []string{"open"}}, 24*time.Hour, `shipments lacks a row|status`)
+}
+
+// The shipment has the batch or not, depending on which release has made it.
+func TestIntendedDifferenceBetweenReleases(t *testing.T) {
+	testDeploy(t, release{writes: "open", ships: []string{"open", "placed"}, batch: "daily"}, time.Second, "")
+}
+
+func TestMigrationThatLosesAValue(t *testing.T) {
+	forget := func(d *data) {
+		for _, o := range d.Orders {
+			o.Key = ""
+		}
+	}
+	next := release{writes: "placed", ships: []string{"placed"}, migrate: forget}
+	testDeploy(t, next, time.Second, `^lost effect: after the upgrade, orders has lost "value-1"`)
+}
