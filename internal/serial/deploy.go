@@ -1,21 +1,20 @@
 package serial
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // During a deploy, two releases share the data and the queues. A request is sent at each stage of that, and has to have
 // the effect that it has under one of the releases alone. The references are upgraded while nothing else goes on, so
-// their migration translates the data. That hides what the migration itself loses, which is checked apart.
+// their migration translates the data.
 
 // A Deploy is the upgrade that a test checks.
 type Deploy struct {
@@ -72,14 +71,51 @@ func (l *lister) addRollouts(t *trial) {
 	}
 }
 
-// inEitherRelease returns some orders as the old release serves them, and as the new one does.
-func inEitherRelease(orders []order) (all []order) {
+// inEitherRelease returns some orders as the old release serves them, and as the new one does, if a scenario allows that.
+func inEitherRelease(sc *Scenario, orders []order) (all []order) {
+	upgrades := []Upgrade{UpgradeLast, UpgradeFirst}
+	if sc.owesOldEffect {
+		upgrades = upgrades[:1]
+	}
 	for _, o := range orders {
-		for _, o.script.Upgrade = range []Upgrade{UpgradeLast, UpgradeFirst} {
+		for _, o.script.Upgrade = range upgrades {
 			all = append(all, o)
 		}
 	}
 	return all
+}
+
+// deployed returns the script that takes the steps of a scenario, with an upgrade before or after them.
+func deployed(sc *Scenario, when Upgrade) Script {
+	script := idleScript(sc)
+	script.Steps, script.Upgrade = sc.Steps, when
+	return script
+}
+
+// deployedIdly returns the script that only lets the time of a scenario pass, and then upgrades.
+func deployedIdly(sc *Scenario) Script {
+	script := idleScript(sc)
+	script.Upgrade = UpgradeLast
+	return script
+}
+
+// owesOldEffect reports whether the old release is sure to serve the request of a rollout, and writes to a table for it
+// that the new one leaves alone. What the new release does is then no excuse, since it may be unable to finish any work.
+func (s *Spec) owesOldEffect(sc *Scenario) bool {
+	if sc.Rollout.IsMixed() {
+		return false
+	}
+	inOld, inNew, idle := deployed(sc, UpgradeLast), deployed(sc, UpgradeFirst), deployedIdly(sc)
+	scripts := withScripts(s.profiled.scripts, inOld.variations(2), inNew.variations(2), idle.variations(2))
+	model := s.learn(scripts, AfterHours)
+	effects := func(script Script) []compare.Difference {
+		return model.DiffRows(s.reference(script).Changes[AfterHours], s.reference(idle).Changes[AfterHours])
+	}
+	ofNew := effects(inNew)
+	return slices.ContainsFunc(effects(inOld), func(d compare.Difference) bool {
+		inSameTable := func(other compare.Difference) bool { return other.Table().ID() == d.Table().ID() }
+		return isInsert(d) && d.Table().Origin != state.Read && !slices.ContainsFunc(ofNew, inSameTable)
+	})
 }
 
 // deployFindings returns what is wrong with a deploy apart from the effect of its request.
@@ -87,43 +123,49 @@ func (s *Spec) deployFindings(h History) []Finding {
 	if h.Scenario.Rollout == nil {
 		return nil
 	}
-	alone := idleScript(h.Scenario)
-	alone.Steps = h.Scenario.Steps
-	return slices.Concat(s.failuresOfRollout(h, alone), s.lossesOfMigration(alone))
+	return slices.Concat(s.failuresOfDeploy(h), s.lossesOfMigration(h.Scenario))
 }
 
-// failuresOfRollout returns a finding for each request that has failed while both releases ran, although it works with
-// either of them alone. The script has the steps of the scenario.
-func (s *Spec) failuresOfRollout(h History, alone Script) (findings []Finding) {
-	rollout := h.Scenario.Rollout
-	if !rollout.IsMixed() || h.Faults > 0 {
+// failuresOfDeploy returns a finding for each request that works with the old release, and fails with the new one or
+// while both run.
+func (s *Spec) failuresOfDeploy(h History) (findings []Finding) {
+	sc := h.Scenario
+	before, after := s.reference(deployed(sc, UpgradeLast)), s.reference(deployed(sc, UpgradeFirst))
+	if s.missing != nil {
 		return nil
 	}
-	inOld, inNew := alone, alone
-	inOld.Upgrade, inNew.Upgrade = UpgradeLast, UpgradeFirst
-	before, after := s.reference(inOld), s.reference(inNew)
-	add := func(name, response string) {
+	add := func(name, with, headline string) {
 		findings = append(findings, Finding{
-			Kind: results.FailingRequest, Signature: []string{name, plan.WithDeploy},
-			Anomalies: []plan.Anomaly{{Kind: results.FailingRequest, Request: name, With: plan.WithDeploy}},
-			Headline: fmt.Sprintf("%s gets %s after the upgrade of %s, although it works with either release alone",
-				name, response, source.Count(rollout.Upgraded, "node")),
-			Remark: "The old release has to keep working until its last node is upgraded.",
+			Kind: results.FailingRequest, Signature: []string{name, with}, Headline: name + " gets " + headline,
+			Anomalies:    []plan.Anomaly{{Kind: results.FailingRequest, Request: name, With: with}},
+			OfReferences: with == plan.WithRelease,
 		})
 	}
+	const inNew = " from the new release, although it works with the old one"
+	inBoth := " after the upgrade of " + source.Count(sc.Rollout.Upgraded, "node") +
+		", although it works with either release alone"
+	mayJudgeBoth := sc.Rollout.IsMixed() && h.Faults == 0
+
 	calls := slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Use == Final })
 	last := calls[len(calls)-1]
-	worksAlone := before.Responses[0].Outcome == Accepted && after.Responses[0].Outcome == Accepted
-	isDone := last.Outcome == Accepted || len(calls) > 1 && last.Outcome != Unknown && last.Outcome != Unsent
-	if worksAlone && !isDone {
-		add(s.Actions[last.Action].Name, last.describe())
+	isRepeatRefused := len(calls) > 1 && (last.Outcome == Refused || last.Outcome == Conflict)
+	switch name := s.Actions[last.Action].Name; {
+	case before.Responses[0].Outcome != Accepted:
+	case after.Responses[0].Outcome != Accepted:
+		add(name, plan.WithRelease, after.Responses[0].describe()+inNew)
+	case mayJudgeBoth && last.Outcome != Accepted && !isRepeatRefused:
+		add(name, plan.WithDeploy, last.describe()+inBoth)
 	}
-	for _, d := range h.MixedResults {
-		status, fails := statusOf(h.MixedResults, d.Name)
+	for _, d := range before.BeforeUpgrade.Only(state.Read) {
 		_, failsBefore := statusOf(before.BeforeUpgrade, d.Name)
-		_, failsAfter := statusOf(after.Changes[AfterSteps], d.Name)
-		if isOutage := status == "0" || strings.HasPrefix(status, "5"); fails && isOutage && !failsBefore && !failsAfter {
-			add(d.Name, "the status "+status)
+		alone, failsAlone := statusOf(after.Changes[AfterSteps], d.Name)
+		mixed, failsMixed := statusOf(h.MixedResults, d.Name)
+		switch {
+		case failsBefore:
+		case failsAlone:
+			add(d.Name, plan.WithRelease, "the status "+alone+inNew)
+		case mayJudgeBoth && failsMixed && (mixed == "0" || strings.HasPrefix(mixed, "5")): // a 404 may be a wrong effect
+			add(d.Name, plan.WithDeploy, "the status "+mixed+inBoth)
 		}
 	}
 	return findings
@@ -137,79 +179,4 @@ func statusOf(reading state.Changes, request string) (status string, fails bool)
 		}
 	}
 	return "", false
-}
-
-// lossesOfMigration returns a finding if the upgrade loses what the old release has stored for a request.
-func (s *Spec) lossesOfMigration(alone Script) []Finding {
-	alone.Upgrade = UpgradeLast
-	idle := alone
-	idle.Steps = slices.DeleteFunc(slices.Clone(alone.Steps), func(step Step) bool { return !step.IsSkip() })
-	with, without := s.reference(alone), s.reference(idle)
-	model := s.learn(withScripts(s.profiled.scripts, alone.variations(2), idle.variations(2)), AfterSteps)
-	if s.missing != nil {
-		return nil
-	}
-	input := inputsOf(alone.Steps)[0]
-	name := s.Actions[input.Action].Name
-	sent := append(wordsOf(with.Sent), input.Value(len(s.Actions)))
-	before, after := s.compared(with.BeforeUpgrade), s.compared(with.Changes[AfterSteps])
-
-	var lost []plan.Difference
-	var headline string
-	note := func(table, sentence string) {
-		lost = append(lost, differencesOf(table, nil, true)...)
-		if headline == "" {
-			headline = sentence
-		}
-	}
-	if model.DiffRows(after, s.compared(without.Changes[AfterSteps])) == nil {
-		for _, effect := range model.DiffRows(before, s.compared(without.BeforeUpgrade)) {
-			note(effect.Table().Name, "after the upgrade, nothing is left of what "+name+" has stored")
-		}
-	}
-	for _, d := range before {
-		holders := after // a value may move to any other table, and a GET request may show that it has another form
-		if d.Origin == state.Read {
-			holders = slices.DeleteFunc(after.Only(state.Read), func(other *state.Delta) bool { return other.Name != d.Name })
-		}
-		for _, word := range sent {
-			if holds(state.Changes{d}, word) && !holds(holders, word) {
-				note(d.Name, fmt.Sprintf("after the upgrade, %s has lost %q, which %s has stored", d.Name, word, name))
-			}
-		}
-	}
-	if lost == nil {
-		return nil
-	}
-	anomaly := plan.Anomaly{Kind: results.LostEffect, Request: name, With: plan.WithMigration}
-	return []Finding{{
-		Kind: results.LostEffect, Headline: headline, Signature: []string{name, plan.WithMigration}, OfReferences: true,
-		Anomalies: []plan.Anomaly{anomaly.Adding(lost...)},
-		Remark:    "If the new release deletes that on purpose, add the finding to the baseline.",
-	}}
-}
-
-// compared leaves out the tables that the test ignores.
-func (s *Spec) compared(reading state.Changes) state.Changes {
-	return slices.DeleteFunc(slices.Clone(reading), func(d *state.Delta) bool { return s.options.Ignore.Covers(d.Name) })
-}
-
-// holds reports whether some row that a reading has as written contains a word.
-func holds(reading state.Changes, word string) bool {
-	for _, d := range reading {
-		for _, cell := range slices.Concat(d.Written()...) {
-			if slices.Contains(wordsOf(cell.Value), word) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// wordsOf returns the words of a text, in lower case. Mere numbers are left out, since a migration may give them
-// another unit.
-func wordsOf(text string) []string {
-	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' }
-	isNumber := func(word string) bool { return !strings.ContainsFunc(word, unicode.IsLetter) }
-	return slices.DeleteFunc(strings.FieldsFunc(strings.ToLower(text), isSeparator), isNumber)
 }

@@ -48,7 +48,7 @@ func (s *Spec) orders(h History, delayed bool) (all []order) {
 		}
 	})
 	if h.Scenario.Rollout != nil {
-		all = inEitherRelease(all)
+		all = inEitherRelease(h.Scenario, all)
 	}
 	slices.SortStableFunc(all, func(a, b order) int { return len(b.calls) - len(a.calls) })
 	return all

@@ -43,8 +43,9 @@ type Scenario struct {
 	LeftOut string
 	Step    uint64
 
-	finalWorks bool
-	successes  map[int]*success
+	finalWorks    bool
+	owesOldEffect bool // see [Spec.owesOldEffect]
+	successes     map[int]*success
 }
 
 func (sc *Scenario) canCheckRecovery() bool { return sc.finalWorks || sc.Polls != nil }
@@ -93,6 +94,8 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 		s.chooseFinals(p, sc)
 		if sc.Rollout == nil { // the new release has other sites
 			s.findWorkers(p, sc)
+		} else {
+			sc.owesOldEffect = s.owesOldEffect(sc)
 		}
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)

@@ -86,8 +86,22 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 		all.Go(func() { s.start(r) })
 	}
 	all.Wait()
-	kernel.Unmarked(0, func() { close(s.up) }) // a scheduling point would change saved worlds
+	kernel.Unmarked(0, func() { // a scheduling point would change saved worlds
+		s.noteRolloutOrder()
+		close(s.up)
+	})
 	return s
+}
+
+// noteRolloutOrder has workload.Serial upgrade the nodes in the order that [Stack.Upgrade] takes.
+func (s *Stack) noteRolloutOrder() {
+	var names []string
+	for _, r := range s.running {
+		for _, n := range r.nodes {
+			names = append(names, n.Name())
+		}
+	}
+	control.OfWorld(s.world).NoteRolloutOrder(names)
 }
 
 // formClusters decides how each server starts. Some do so as a part of a cluster, with others that run in this world.

@@ -83,6 +83,7 @@ func TestUnsafeDeploys(t *testing.T) {
 	}{
 		{"old replica needs the old name", 2, renamesColumn, `^failing request: .* after the upgrade of 1 node`},
 		{"old replica writes after the copy", 2, movesTags, `tags lacks a row`},
+		{"migration is forgotten", 1, Release{Insert: renamesColumn.Insert}, `from the new release`},
 		{"rows are deleted", 1, Release{Migration: `DELETE FROM posts WHERE tag IS NOT NULL`}, `nothing is left`},
 		{"column is not copied", 1, Release{
 			Migration: `ALTER TABLE posts DROP tag, ADD tag text`,

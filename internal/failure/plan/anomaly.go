@@ -33,8 +33,8 @@ const UncheckedWrite = "unchecked write"
 // WithBurst stands for the other requests of a burst.
 const WithBurst = "a burst"
 
-// WithDeploy stands for a deploy during which the request was sent, and WithMigration for one after its work was done.
-const WithDeploy, WithMigration = "a deploy", "a later deploy"
+// These stand for a deploy: during which the request was sent, after its work was done, and before it was sent.
+const WithDeploy, WithMigration, WithRelease = "a deploy", "a later deploy", "an earlier deploy"
 
 // ClientView is what a client has learnt of its request.
 type ClientView string
@@ -104,6 +104,8 @@ func (a Anomaly) Title() string {
 		text += " during a deploy"
 	case WithMigration:
 		text += " before a deploy"
+	case WithRelease:
+		text += " after a deploy"
 	default:
 		text += " racing with " + a.With
 	}

@@ -62,6 +62,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
 	}
 	if script.Upgrade == serial.UpgradeLast {
+		time.Sleep(f.wholeRound())
 		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textOf(script.Steps)
 		f.upgrade(-1)
 	}

@@ -28,6 +28,7 @@ func (r *run) findRollout() *serial.Deploy {
 	}
 	nodes, err := r.inside.Upgradable(names, r.Storm.Versions)
 	if err != nil {
+		time.Sleep(tick) // a world that lacks a program ends here, and the test is linked with it
 		r.refuse("Serial.Storm.Versions: %v", err)
 	}
 	r.old = api.HandlesOf[*sim.Node](nodes)
@@ -49,6 +50,10 @@ func (r *run) upgrade(nodes int) {
 	r.AwaitServers()
 	time.Sleep(r.jobTime())
 }
+
+// wholeRound is long enough for a worker's next round at any moment. The settling time is known to suffice only at the
+// moments at which the trials have sent their requests.
+func (r *run) wholeRound() time.Duration { return 4 * r.settle }
 
 // textOf returns the requests of some steps, as the test lists them.
 func (r *run) textOf(steps []serial.Step) (text string) {
@@ -118,7 +123,7 @@ func (c *check) leaveWorkTo(worker plan.Release, skips []serial.Step) {
 	for _, n := range paused {
 		n.Pause()
 	}
-	time.Sleep(c.settle)
+	time.Sleep(c.wholeRound())
 	c.skipToJob(skips)
 	for _, n := range paused {
 		n.Resume()

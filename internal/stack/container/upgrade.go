@@ -75,25 +75,34 @@ func (r *Runtime) InRelease(n *node.Node, versions []string) (steps []control.St
 	if c == nil {
 		return nil, nil
 	}
-	newest := func(p control.Program) control.Program {
-		now := link.Find(r.build(p))
-		for _, name := range slices.Backward(versions) {
-			if !isPath(name) {
-				continue
-			}
-			version := r.Link(control.Program{Path: name})
-			if now == nil || version == nil || now.Package != version.Package {
-				continue
-			}
-			if version != now {
-				p, programs = control.Program{Path: name}, append(programs, name)
-			}
-			break
-		}
-		return p
-	}
 	for _, s := range c.CurrentSteps() {
-		steps = append(steps, s.WithPrograms(newest))
+		steps = append(steps, s.WithPrograms(func(p control.Program) control.Program {
+			if name := r.newestOf(p, versions); name != "" && revisionOf(name) != revisionOf(p.Path) {
+				p.Path, programs = name, append(programs, name) // it keeps its build tags
+				r.Link(p)
+			}
+			return p
+		}))
 	}
 	return steps, slices.Compact(programs)
+}
+
+// newestOf returns the last of some versions that has the package of a program, or "".
+func (r *Runtime) newestOf(p control.Program, versions []string) string {
+	now := link.Find(r.build(p))
+	for _, name := range slices.Backward(versions) {
+		if now == nil || !isPath(name) {
+			continue
+		}
+		if version := r.Link(control.Program{Path: name}); version != nil && version.Package == now.Package {
+			return name
+		}
+	}
+	return ""
+}
+
+// revisionOf returns "" for a program of the working tree.
+func revisionOf(path string) string {
+	_, revision, _ := strings.Cut(path, "@")
+	return revision
 }

@@ -58,6 +58,8 @@ type Inside interface {
 	Shorten(d time.Duration) time.Duration
 	// NoteUpgrade tells reports that a node is about to get another release.
 	NoteUpgrade(node, release string)
+	// NoteRolloutOrder says in which order a deploy takes some nodes. Any others come before them.
+	NoteRolloutOrder(nodes []string)
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
 	Hangs(waited time.Duration) bool
 	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".

@@ -132,7 +132,7 @@ type Serial interface {
 
 	// Targets returns the nodes of a storm that the test has not limited.
 	Targets() []api.Node
-	// Upgradable returns the nodes that some versions would give another program, in the order in which they were added.
+	// Upgradable returns the nodes that some versions would give another program, in the order of a deploy.
 	// If names is not nil, it has the only nodes that count. Upgrade does so for one of them.
 	Upgradable(names, versions []string) ([]api.Node, error)
 	Upgrade(node string, versions []string)

@@ -21,7 +21,13 @@ func (w *World) noteUpgrade(n *node.Node, release string) {
 	})
 }
 
-func (c worldControl) NoteUpgrade(node, release string) { c.w.noteUpgrade(c.w.nodes.Named(node), release) }
+func (c worldControl) NoteUpgrade(node, release string) {
+	c.w.noteUpgrade(c.w.nodes.Named(node), release)
+}
+
+func (c worldControl) NoteRolloutOrder(nodes []string) {
+	kernel.Aside(func() { c.w.rolloutOrder = append(c.w.rolloutOrder, nodes...) })
+}
 
 // namedBoot returns the last of some versions that World.Version has named. Its boot function is nil if there is none.
 func (w *World) namedBoot(versions []string) (name string, boot api.Boot) {
@@ -43,7 +49,10 @@ func (c serialControl) Upgradable(names, versions []string) (nodes []api.Node, e
 		}
 	}
 	_, boot := w.namedBoot(versions)
-	for _, n := range w.nodes.All() {
+	all := slices.Clone(w.nodes.All())
+	place := func(n *node.Node) int { return slices.Index(w.rolloutOrder, n.Name) }
+	slices.SortStableFunc(all, func(a, b *node.Node) int { return place(a) - place(b) })
+	for _, n := range all {
 		isOwn := !n.Client && !n.IsExternal() && !n.Server
 		if names != nil && !slices.Contains(names, n.Name) || names == nil && !isOwn {
 			continue

@@ -82,6 +82,11 @@ func TestNewNightlyJobThatIgnoresOldOrders(t *testing.T) {
 	testDeploy(t, release{writes: "open", ships: []string{"open"}}, 24*time.Hour, `shipments lacks a row|status`)
 }
 
+// The new release does the same by itself, which is no excuse.
+func TestNewWorkerThatFinishesNothing(t *testing.T) {
+	testDeploy(t, release{writes: "placed"}, time.Second, `shipments lacks a row|status`)
+}
+
 // The shipment has the batch or not, depending on which release has made it.
 func TestIntendedDifferenceBetweenReleases(t *testing.T) {
 	testDeploy(t, release{writes: "open", ships: []string{"open", "placed"}, batch: "daily"}, time.Second, "")

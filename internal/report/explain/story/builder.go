@@ -316,6 +316,9 @@ func inOrder(all []Event) (events []Event) {
 }
 
 func (e Event) same(other Event) bool {
+	if e.Kind == Process && e.Node != other.Node {
+		return false
+	}
 	return e.At == other.At && e.First == other.First && e.Kind == other.Kind &&
 		(!slices.Contains([]Kind{Process, Branch, Wait}, e.Kind) || e.Text == other.Text)
 }

@@ -111,19 +111,19 @@ func (t *twinRecorder) addChain(known *story.Known, o *pool.Outcome, own *plan.T
 	if o.Steps*uint64(len(twins)) > MostRecordedSteps || o.Serial != nil {
 		return
 	}
-	known.Chain = t.passingOf(twins)
-	if known.Chain != nil {
-		known.Controls = t.passingOf(chain.Controls())
-	}
-}
-
-func (t *twinRecorder) passingOf(cases []plan.Case) (runs []*trace.Run) {
-	for _, c := range cases {
+	for _, c := range twins {
 		if t.passes(c) {
-			runs = append(runs, t.trace())
+			known.Chain, known.StoppedAt = append(known.Chain, t.trace()), max(known.StoppedAt, t.stoppedAt)
 		}
 	}
-	return runs
+	if known.Chain == nil {
+		return
+	}
+	for _, c := range chain.Controls() {
+		if t.passes(c) {
+			known.Controls = append(known.Controls, t.trace())
+		}
+	}
 }
 
 func (t *twinRecorder) trace() *trace.Run { return decoded(t.passing.Trace(trace.Meta{})) }
