@@ -223,6 +223,9 @@ func TestFilesThatCannotBeReplayed(t *testing.T) {
 
 // Failures of a test that has another name now, or none, would never be replayed.
 func TestFailuresOfARenamedTest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs a test binary several times")
+	}
 	binary, err := plantedBinary()
 	if err != nil {
 		t.Fatal(err)

@@ -15,8 +15,9 @@
 // The later passes need no marks. They leave out ever smaller chunks of faults and of operations (delta debugging: Zeller
 // and Hildebrandt, 2002). That can get stuck, because leaving out anything moves what follows. So from the second round on
 // each case is also tried in other schedules. Two more passes look for a way out: one lets a fault last until the failure,
-// so that those which only delay its effect can go, and one draws smaller plans at random. Most of those keep a beginning of
-// the run, and try a shorter way on from there. A long chain needs many such trials, so its idle time is cut out first.
+// so that those which only delay its effect can go, and one draws smaller plans at random. Most of those keep a
+// beginning of the run, and try a shorter way on from there. A long chain needs many such trials, so its idle time is
+// cut out first.
 //
 // Leaving things out can't help if a partition of many nodes only holds up one request, or if a hundred operations only
 // provide the timing of a race. So a case that stays large is narrowed: a stall, a reset or a kill at one call takes

@@ -8,5 +8,6 @@
 //
 // # Chains
 //
-// The twin lacks the last fault, which may be a harmless one. So in a [Chain] of several, each earlier fault gets a twin too.
+// The twin lacks the last fault, which may be a harmless one. So in a [Chain] of several, each earlier fault
+// gets a twin too.
 package cause
