@@ -25,7 +25,7 @@ func (s *Spec) lossesOfMigration(sc *Scenario) []Finding {
 	input := inputsOf(alone.Steps)[0]
 	name := s.Actions[input.Action].Name
 	sent := append(wordsOf(with.Sent), input.Value(len(s.Actions)))
-	before, after := s.compared(with.BeforeUpgrade), s.compared(with.Changes[AfterSteps])
+	before, after := s.withoutIgnored(with.BeforeUpgrade), s.withoutIgnored(with.Changes[AfterSteps])
 
 	var lost []plan.Difference
 	var headline string
@@ -35,8 +35,8 @@ func (s *Spec) lossesOfMigration(sc *Scenario) []Finding {
 			headline = sentence
 		}
 	}
-	if model.DiffRows(after, s.compared(without.Changes[AfterSteps])) == nil {
-		for _, effect := range model.DiffRows(before, s.compared(without.BeforeUpgrade)) {
+	if model.DiffRows(after, s.withoutIgnored(without.Changes[AfterSteps])) == nil {
+		for _, effect := range model.DiffRows(before, s.withoutIgnored(without.BeforeUpgrade)) {
 			note(effect.Table().Name, "after the upgrade, nothing is left of what "+name+" has stored")
 		}
 	}
@@ -62,12 +62,11 @@ func (s *Spec) lossesOfMigration(sc *Scenario) []Finding {
 	}}
 }
 
-// compared leaves out the tables that the test ignores.
-func (s *Spec) compared(reading state.Changes) state.Changes {
+func (s *Spec) withoutIgnored(reading state.Changes) state.Changes {
 	return slices.DeleteFunc(slices.Clone(reading), func(d *state.Delta) bool { return s.options.Ignore.Covers(d.Name) })
 }
 
-// holds reports whether some row that a reading has as written contains a word.
+// holds reports whether a word is in some row that was inserted or updated.
 func holds(reading state.Changes, word string) bool {
 	for _, d := range reading {
 		for _, cell := range slices.Concat(d.Written()...) {

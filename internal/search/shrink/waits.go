@@ -68,13 +68,13 @@ func (s *Search) closeGaps() {
 
 // withoutGaps returns cases in which one such time after the start is shorter.
 func (r *failing) withoutGaps(start time.Duration) (cases []plan.Case) {
-	chain, calm := r.inOrder(r.byDistance()), start
+	chain, idleFrom := r.inOrder(r.byDistance()), start
 	for k, i := range chain {
-		f, from := &r.Faults[i], calm+margin/2
+		f, from := &r.Faults[i], idleFrom+margin/2
 		for gap := (f.When.At - from).Truncate(time.Second); gap >= margin; gap = (gap / 2).Truncate(time.Second) {
 			cases = append(cases, r.withoutTime(from, from+gap, chain[k:]))
 		}
-		calm = max(calm, r.began(i)+f.For)
+		idleFrom = max(idleFrom, r.began(i)+f.For)
 	}
 	return cases
 }

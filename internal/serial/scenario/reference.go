@@ -48,7 +48,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		return ref
 	}
 	if script.Upgrade == serial.UpgradeFirst {
-		f.upgrade(-1)
+		f.upgradeAll()
 	}
 	allWrites, stopAll := f.watchWrites()
 	defer stopAll()
@@ -62,9 +62,9 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
 	}
 	if script.Upgrade == serial.UpgradeLast {
-		time.Sleep(f.wholeRound())
+		time.Sleep(f.longerThanARound())
 		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textOf(script.Steps)
-		f.upgrade(-1)
+		f.upgradeAll()
 	}
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()

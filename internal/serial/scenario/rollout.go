@@ -17,8 +17,8 @@ type rollout struct {
 	old, upgraded []*sim.Node
 }
 
-// findRollout returns the deploy that the test checks, or nil if it has none.
-func (r *run) findRollout() *serial.Deploy {
+// prepareDeploy notes the nodes to upgrade, and returns the deploy that the test checks. That is nil if it has none.
+func (r *run) prepareDeploy() *serial.Deploy {
 	if r.Storm.Versions == nil {
 		return nil
 	}
@@ -35,10 +35,10 @@ func (r *run) findRollout() *serial.Deploy {
 	return &serial.Deploy{Nodes: len(nodes), Servers: r.Servers}
 }
 
-// upgrade goes on until so many nodes have got the new release, and waits for their servers. With a negative number it
-// upgrades all. A job runs to its end before the next node's turn.
+// upgrade goes on until so many nodes have got the new release, and waits for their servers. A job runs to its
+// end before the next node's turn.
 func (r *run) upgrade(nodes int) {
-	for len(r.old) > 0 && len(r.upgraded) != nodes {
+	for len(r.old) > 0 && len(r.upgraded) < nodes {
 		n := r.old[0]
 		r.old, r.upgraded = r.old[1:], append(r.upgraded, n)
 		isJob := r.inside.IsJob(n.Name())
@@ -51,9 +51,11 @@ func (r *run) upgrade(nodes int) {
 	time.Sleep(r.jobTime())
 }
 
-// wholeRound is long enough for a worker's next round at any moment. The settling time is known to suffice only at the
-// moments at which the trials have sent their requests.
-func (r *run) wholeRound() time.Duration { return 4 * r.settle }
+func (r *run) upgradeAll() { r.upgrade(len(r.upgraded) + len(r.old)) }
+
+// longerThanARound leaves a margin for a worker that polls. The settling time is known to suffice only at the moments at
+// which the trials have sent their requests.
+func (r *run) longerThanARound() time.Duration { return 4 * r.settle }
 
 // textOf returns the requests of some steps, as the test lists them.
 func (r *run) textOf(steps []serial.Step) (text string) {
@@ -88,9 +90,9 @@ func (c *check) takeRollout() {
 	if stage.IsMixed() {
 		c.leaveWorkTo(stage.Worker, sc.Steps[1:])
 		c.history.MixedResults = c.readResults()
-		c.upgrade(-1)
+		c.upgradeAll()
 	} else {
-		c.upgrade(-1)
+		c.upgradeAll()
 		c.skipToJob(sc.Steps[1:])
 	}
 	c.world.Heal()
@@ -123,7 +125,7 @@ func (c *check) leaveWorkTo(worker plan.Release, skips []serial.Step) {
 	for _, n := range paused {
 		n.Pause()
 	}
-	time.Sleep(c.wholeRound())
+	time.Sleep(c.longerThanARound())
 	c.skipToJob(skips)
 	for _, n := range paused {
 		n.Resume()

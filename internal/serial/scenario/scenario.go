@@ -64,7 +64,7 @@ type run struct {
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
 	r.stores = NewStores(r.inside, t.Ignore)
-	r.Deploy = r.findRollout()
+	r.Deploy = r.prepareDeploy()
 	sequences, settle := r.inside.Begin(r.Workload)
 	r.settle = settle
 	r.connect(sequences)
