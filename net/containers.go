@@ -12,6 +12,7 @@ import (
 type container struct {
 	contained bool
 	hidden    bool   // its names
+	avoided   bool   // by the names that it has in common with others
 	sink      bool   // traces keep nothing of what its packets say
 	sinkPort  uint16 // the same for the connections to one port
 	fixed     netip.Addr
@@ -38,6 +39,8 @@ func (in hostInside) Contain(sink bool) {
 func (in hostInside) SinkPort(port uint16) { in.locked(func(h *Host) { h.sinkPort = port }) }
 
 func (in hostInside) HideNames(hidden bool) { in.locked(func(h *Host) { h.hidden = hidden }) }
+
+func (in hostInside) Avoid(avoided bool) { in.locked(func(h *Host) { h.avoided = avoided }) }
 
 func (in hostInside) Publish(published, port uint16) {
 	in.locked(func(h *Host) { h.net.published = append(h.net.published, publication{h, published, port}) })

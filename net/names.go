@@ -49,6 +49,9 @@ func (n *Network) addressesOf(key string, turn uint64, lag time.Duration) []neti
 	if up := slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return !h.up }); len(up) > 0 {
 		hosts = up
 	}
+	if others := slices.DeleteFunc(slices.Clone(hosts), func(h *Host) bool { return h.avoided }); len(others) > 0 {
+		hosts = others
+	}
 	var four, six []netip.Addr
 	for i := range hosts {
 		h := hosts[(turn+uint64(i))%uint64(len(hosts))]

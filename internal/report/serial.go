@@ -74,7 +74,7 @@ func (s *Serial) Lines(verbose bool) (lines []string) {
 	}
 	list(fmt.Sprintf("compared for %v", c.Waited.Round(time.Minute)), compared)
 	if c.HasDeploy {
-		lines = append(lines, "a write was sent during the deploy in "+source.Count(s.deploys, "world"))
+		lines = append(lines, "the deploy was checked in "+source.Count(s.deploys, "world"))
 	}
 	if verbose {
 		list("ids that are matched up", byTable(c.IDs))

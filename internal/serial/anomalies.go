@@ -22,7 +22,7 @@ func (w *Workload) Anomaly(kind string, sc *Scenario, interrupted bool) plan.Ano
 	if sc.IsBurst() {
 		a.With = plan.WithBurst
 	} else if sc.Rollout != nil {
-		a.With = plan.WithDeploy
+		a.With = sc.Rollout.With()
 	} else if w.hasRace(sc, true) {
 		a.With, a.Interrupted = names[len(names)-1], interrupted
 	}

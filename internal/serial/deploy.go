@@ -1,11 +1,10 @@
 package serial
 
 import (
+	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
@@ -16,12 +15,6 @@ import (
 // the effect that it has under one of the releases alone. The references are upgraded while nothing else goes on, so
 // their migration translates the data.
 
-// A Deploy is the upgrade that a test checks.
-type Deploy struct {
-	// Nodes is how many it upgrades, and Servers how many addresses the clients have.
-	Nodes, Servers int
-}
-
 // An Upgrade says when a reference gets the new release.
 type Upgrade int
 
@@ -30,55 +23,29 @@ const (
 	UpgradeLast                     // when the work of its steps is done
 )
 
-// rollouts returns the stages at which each write is sent, given how long its work takes.
-func (d *Deploy) rollouts(settle time.Duration) (all []plan.Rollout) {
-	for stopped := range d.Nodes {
-		all = append(all, plan.Rollout{Stopped: stopped})
-	}
-	// A worker in the server's own process may get to the work while that shuts down, unless it has just had a round.
-	const moments = 8
-	for i := 1; i < moments && settle > settleTimes[0]; i++ {
-		all = append(all, plan.Rollout{Delay: plan.Duration(settle / moments * time.Duration(i))})
-	}
-	for upgraded := 1; upgraded < d.Nodes; upgraded++ {
-		for client := range min(d.Servers, 2) {
-			for _, worker := range []plan.Release{plan.OldRelease, plan.NewRelease} {
-				all = append(all, plan.Rollout{Upgraded: upgraded, Worker: worker, Client: client})
-			}
-		}
-	}
-	return all
-}
-
-// addRollouts adds the scenarios that send a write during the deploy, alone and with each job that follows it.
-func (l *lister) addRollouts(t *trial) {
-	if l.Deploy == nil || t.response.Outcome != Accepted {
-		return
-	}
-	sequences := [][]plan.Step{{l.send(t.action, plan.Afterwards)}}
-	for _, found := range t.jobs {
-		if found.isOwn {
-			sequences = append(sequences, slices.Concat(sequences[0], found.steps()))
-		}
-	}
-	for _, steps := range sequences {
-		for _, rollout := range l.Deploy.rollouts(t.settle) {
-			listed := l.describe(results.Deploy, results.SameRows, t.setup, steps...)
-			listed.Rollout = &rollout
-			listed.Opening += rollout.String()
-			l.list = append(l.list, listed)
-		}
+// resolveRollout finds out which releases may have served the request of a scenario.
+func (s *Spec) resolveRollout(sc *Scenario) {
+	name, inOld := s.Actions[sc.Steps[0].Action].Name, s.reference(deployed(sc, UpgradeLast))
+	switch isNew := inOld.Responses[0].Outcome != Accepted; {
+	case s.missing != nil:
+	case inOld.SetupError != "":
+		sc.NotDeployed = name + " is not sent during the deploy, since the old release can't prepare its data"
+	case isNew && sc.Rollout.IsServedByOld():
+		sc.NotDeployed = name + " is not sent before the upgrade, since the old release does not accept it"
+	case isNew:
+		sc.upgrades = []Upgrade{UpgradeFirst}
+	case sc.Rollout.Interrupt > 0, s.owesOldEffect(sc):
+		sc.upgrades = []Upgrade{UpgradeLast}
+	default:
+		sc.upgrades = []Upgrade{UpgradeLast, UpgradeFirst}
 	}
 }
 
 // inEitherRelease returns some orders as the old release serves them, and as the new one does, if a scenario allows that.
 func inEitherRelease(sc *Scenario, orders []order) (all []order) {
-	upgrades := []Upgrade{UpgradeLast, UpgradeFirst}
-	if sc.owesOldEffect {
-		upgrades = upgrades[:1]
-	}
 	for _, o := range orders {
-		for _, o.script.Upgrade = range upgrades {
+		o.script.From = sc.Rollout.From
+		for _, o.script.Upgrade = range sc.upgrades {
 			all = append(all, o)
 		}
 	}
@@ -88,95 +55,231 @@ func inEitherRelease(sc *Scenario, orders []order) (all []order) {
 // deployed returns the script that takes the steps of a scenario, with an upgrade before or after them.
 func deployed(sc *Scenario, when Upgrade) Script {
 	script := idleScript(sc)
-	script.Steps, script.Upgrade = sc.Steps, when
+	script.Steps, script.Upgrade, script.From = sc.Steps, when, sc.Rollout.From
 	return script
 }
 
 // deployedIdly returns the script that only lets the time of a scenario pass, and then upgrades.
 func deployedIdly(sc *Scenario) Script {
 	script := idleScript(sc)
-	script.Upgrade = UpgradeLast
+	script.Upgrade, script.From = UpgradeLast, sc.Rollout.From
 	return script
+}
+
+// modelOfDeploy returns the model by which the references of a rollout agree.
+func (s *Spec) modelOfDeploy(sc *Scenario, at Stage) *compare.Model {
+	inOld, inNew, idle := deployed(sc, UpgradeLast), deployed(sc, UpgradeFirst), deployedIdly(sc)
+	return s.learn(withScripts(s.profiled.scripts, inOld.variations(2), inNew.variations(2), idle.variations(2)), at)
 }
 
 // owesOldEffect reports whether the old release is sure to serve the request of a rollout, and writes to a table for it
 // that the new one leaves alone. What the new release does is then no excuse, since it may be unable to finish any work.
 func (s *Spec) owesOldEffect(sc *Scenario) bool {
-	if sc.Rollout.IsMixed() {
+	if !sc.Rollout.IsServedByOld() {
 		return false
 	}
-	inOld, inNew, idle := deployed(sc, UpgradeLast), deployed(sc, UpgradeFirst), deployedIdly(sc)
-	scripts := withScripts(s.profiled.scripts, inOld.variations(2), inNew.variations(2), idle.variations(2))
-	model := s.learn(scripts, AfterHours)
-	effects := func(script Script) []compare.Difference {
-		return model.DiffRows(s.reference(script).Changes[AfterHours], s.reference(idle).Changes[AfterHours])
+	model, idle := s.modelOfDeploy(sc, AfterHours), s.reference(deployedIdly(sc))
+	effects := func(when Upgrade) []compare.Difference {
+		return model.DiffRows(s.reference(deployed(sc, when)).Changes[AfterHours], idle.Changes[AfterHours])
 	}
-	ofNew := effects(inNew)
-	return slices.ContainsFunc(effects(inOld), func(d compare.Difference) bool {
+	ofNew := effects(UpgradeFirst)
+	return slices.ContainsFunc(effects(UpgradeLast), func(d compare.Difference) bool {
 		inSameTable := func(other compare.Difference) bool { return other.Table().ID() == d.Table().ID() }
 		return isInsert(d) && d.Table().Origin != state.Read && !slices.ContainsFunc(ofNew, inSameTable)
 	})
 }
 
-// deployFindings returns what is wrong with a deploy apart from the effect of its request.
-func (s *Spec) deployFindings(h History) []Finding {
-	if h.Scenario.Rollout == nil {
-		return nil
+// laterWork returns what either release changes only after its response to the request of a rollout.
+func (s *Spec) laterWork(sc *Scenario) (work []compare.Difference) {
+	model := s.modelOfDeploy(sc, AfterHours)
+	for _, when := range []Upgrade{UpgradeLast, UpgradeFirst} {
+		script := deployed(sc, when)
+		done := s.reference(script).Changes[AfterSteps]
+		if when == UpgradeLast {
+			done = s.reference(script).BeforeUpgrade
+		}
+		script.Steps, script.Ending = script.Steps[:1], Immediate
+		for _, early := range script.variations(thoroughVariations) { // a quick worker may be done in some
+			work = append(work, model.DiffRows(done.Only(state.Stored), s.reference(early).Changes[AfterSteps])...)
+		}
 	}
-	return slices.Concat(s.failuresOfDeploy(h), s.lossesOfMigration(h.Scenario))
+	return work
 }
 
-// failuresOfDeploy returns a finding for each request that works with the old release, and fails with the new one or
-// while both run.
-func (s *Spec) failuresOfDeploy(h History) (findings []Finding) {
+// sharing returns an order if one release has served the request, and the other has done all of its later work.
+func (j *judge) sharing(got state.Changes, diff comparison) *order {
+	sc := j.history.Scenario
+	if j.effort == quick || len(sc.upgrades) < 2 {
+		return nil
+	}
+	work := j.laterWork(sc)
+	for _, server := range j.allowed {
+		for _, worker := range j.allowed {
+			same := worker.script
+			same.Upgrade = server.script.Upgrade
+			isOtherRelease := worker.script.Upgrade != server.script.Upgrade && same.Key() == server.script.Key()
+			if isOtherRelease && isShared(work, diff(got, server), j.diff(got, worker)) {
+				return &server
+			}
+		}
+	}
+	return nil
+}
+
+// isShared reports whether a state differs from that of one release only in some work, and from that of the other only
+// outside of that work. The result of a GET request may have parts of both.
+func isShared(work, fromServer, fromWorker []compare.Difference) bool {
+	isStored := func(d compare.Difference) bool { return d.Table().Origin == state.Stored }
+	touches := func(d compare.Difference, all []compare.Difference) bool {
+		return slices.ContainsFunc(all, func(other compare.Difference) bool { return meet(d, other) })
+	}
+	isMoreThanWork := func(d compare.Difference) bool {
+		if d.Table().Origin == state.Read {
+			return touches(d, fromWorker)
+		}
+		isOther := func(column string) bool {
+			part := d
+			part.Columns = []string{column}
+			return !touches(part, work)
+		}
+		return !touches(d, work) || slices.ContainsFunc(d.Columns, isOther)
+	}
+	isWork := func(d compare.Difference) bool { return touches(d, work) }
+	return slices.ContainsFunc(fromServer, isStored) && slices.ContainsFunc(fromWorker, isStored) &&
+		!slices.ContainsFunc(fromServer, isMoreThanWork) && !slices.ContainsFunc(fromWorker, isWork)
+}
+
+// deployFindings returns what is wrong with a deploy apart from the effect of its request.
+func (s *Spec) deployFindings(h History) []Finding {
 	sc := h.Scenario
-	before, after := s.reference(deployed(sc, UpgradeLast)), s.reference(deployed(sc, UpgradeFirst))
+	if sc.Rollout == nil {
+		return nil
+	}
+	inOld, inNew := s.reference(deployed(sc, UpgradeLast)), s.reference(deployed(sc, UpgradeFirst))
 	if s.missing != nil {
 		return nil
 	}
-	add := func(name, with, headline string) {
-		findings = append(findings, Finding{
-			Kind: results.FailingRequest, Signature: []string{name, with}, Headline: name + " gets " + headline,
-			Anomalies:    []plan.Anomaly{{Kind: results.FailingRequest, Request: name, With: with}},
-			OfReferences: with == plan.WithRelease,
-		})
+	findings := s.failuresOfRelease(sc, inOld, inNew)
+	if h.Faults == 0 {
+		findings = slices.Concat(findings, s.failuresMeanwhile(h, inOld, inNew), s.gapsMeanwhile(h, inOld, inNew))
 	}
-	const inNew = " from the new release, although it works with the old one"
-	inBoth := " after the upgrade of " + source.Count(sc.Rollout.Upgraded, "node") +
-		", although it works with either release alone"
-	mayJudgeBoth := sc.Rollout.IsMixed() && h.Faults == 0
+	return append(findings, s.lossesOfMigration(sc)...)
+}
 
-	calls := slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Use == Final })
-	last := calls[len(calls)-1]
-	isRepeatRefused := len(calls) > 1 && (last.Outcome == Refused || last.Outcome == Conflict)
-	switch name := s.Actions[last.Action].Name; {
-	case before.Responses[0].Outcome != Accepted:
-	case after.Responses[0].Outcome != Accepted:
-		add(name, plan.WithRelease, after.Responses[0].describe()+inNew)
-	case mayJudgeBoth && last.Outcome != Accepted && !isRepeatRefused:
-		add(name, plan.WithDeploy, last.describe()+inBoth)
+func failureOfDeploy(name, with, result string) Finding {
+	f := Finding{
+		Kind: results.FailingRequest, Signature: []string{name, with}, Headline: name + " gets " + result,
+		Anomalies:    []plan.Anomaly{{Kind: results.FailingRequest, Request: name, With: with}},
+		OfReferences: with == plan.WithRelease,
 	}
-	for _, d := range before.BeforeUpgrade.Only(state.Read) {
-		_, failsBefore := statusOf(before.BeforeUpgrade, d.Name)
-		alone, failsAlone := statusOf(after.Changes[AfterSteps], d.Name)
-		mixed, failsMixed := statusOf(h.MixedResults, d.Name)
-		switch {
-		case failsBefore:
-		case failsAlone:
-			add(d.Name, plan.WithRelease, "the status "+alone+inNew)
-		case mayJudgeBoth && failsMixed && (mixed == "0" || strings.HasPrefix(mixed, "5")): // a 404 may be a wrong effect
-			add(d.Name, plan.WithDeploy, "the status "+mixed+inBoth)
+	if with == plan.WithRollback {
+		f.Remark = adviceOnRollbacks
+	}
+	return f
+}
+
+const adviceOnRollbacks = "If you never roll back, add to workload.Serial: NoRollback: true"
+
+// failuresOfRelease returns a finding for each request that works with the old release, and fails with the new one.
+func (s *Spec) failuresOfRelease(sc *Scenario, inOld, inNew *Reference) (findings []Finding) {
+	const when = " from the new release, although it works with the old one"
+	if inOld.Responses[0].Outcome == Accepted && inNew.Responses[0].Outcome != Accepted {
+		name := s.Actions[sc.Steps[0].Action].Name
+		findings = append(findings, failureOfDeploy(name, plan.WithRelease, inNew.Responses[0].describe()+when))
+	}
+	for _, d := range inOld.BeforeUpgrade.Only(state.Read) {
+		_, failsInOld := statusOf(inOld.BeforeUpgrade, d.Name)
+		if status, fails := statusOf(inNew.Changes[AfterSteps], d.Name); fails && !failsInOld {
+			findings = append(findings, failureOfDeploy(d.Name, plan.WithRelease, "the status "+status+when))
 		}
 	}
 	return findings
 }
 
+// meanwhile completes a headline about the time in which the old release has met the new schema.
+func meanwhile(r *plan.Rollout) string {
+	if r.Rollback != "" {
+		return " after a rollback"
+	}
+	return fmt.Sprintf(" while both releases run, after the upgrade of %d of the nodes", r.Upgraded)
+}
+
+// failuresMeanwhile returns a finding for each request that works with either release alone, and has failed in the
+// middle of the deploy or after its rollback.
+func (s *Spec) failuresMeanwhile(h History, inOld, inNew *Reference) (findings []Finding) {
+	stage := h.Scenario.Rollout
+	add := func(name, result string) {
+		result += meanwhile(stage) + ", although it works with either release alone"
+		findings = append(findings, failureOfDeploy(name, stage.With(), result))
+	}
+	calls := slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Use == Final })
+	last := calls[len(calls)-1]
+	isRepeatRefused := len(calls) > 1 && (last.Outcome == Refused || last.Outcome == Conflict)
+	worksAlone := inOld.Responses[0].Outcome == Accepted && inNew.Responses[0].Outcome == Accepted
+	if MustWork(stage) && worksAlone && last.Outcome != Accepted && !isRepeatRefused {
+		add(s.Actions[last.Action].Name, last.describe())
+	}
+	for _, d := range inOld.BeforeUpgrade.Only(state.Read) {
+		_, failsInOld := statusOf(inOld.BeforeUpgrade, d.Name)
+		_, failsInNew := statusOf(inNew.Changes[AfterSteps], d.Name)
+		for _, r := range h.Meanwhile {
+			status, _ := statusOf(r.Changes, d.Name)
+			if isError := status == "0" || strings.HasPrefix(status, "5"); isError && !failsInOld && !failsInNew {
+				add(d.Name, "the status "+status)
+				break
+			}
+		}
+	}
+	return findings
+}
+
+// gapsMeanwhile returns a finding if a GET request has lacked a value that either release alone returns. While both
+// releases run, work may rightly wait for the end of the deploy.
+func (s *Spec) gapsMeanwhile(h History, inOld, inNew *Reference) (findings []Finding) {
+	sc := h.Scenario
+	isAccepted := func(c Call) bool { return c.Use == Main && c.Outcome == Accepted }
+	if !slices.ContainsFunc(h.Calls, isAccepted) {
+		return nil
+	}
+	name := s.Actions[sc.Steps[0].Action].Name
+	for _, d := range s.withoutIgnored(inOld.BeforeUpgrade.Only(state.Read)) {
+		isLacking := func(word string) bool {
+			lacks := func(r Reading) bool {
+				result := resultOf(r.Changes, d.Name)
+				status, _ := statusOf(result, d.Name)
+				return result != nil && status != "0" && !strings.HasPrefix(status, "5") && !holds(result, word)
+			}
+			isUsual := holds(state.Changes{d}, word) && holds(resultOf(inNew.Changes[AfterSteps], d.Name), word)
+			return isUsual && slices.ContainsFunc(h.Meanwhile, lacks)
+		}
+		sent := s.wordsSent(sc, inOld)
+		i := slices.IndexFunc(sent, isLacking)
+		if i < 0 || sc.Rollout.IsMixed() && s.laterWork(sc) != nil {
+			continue
+		}
+		anomaly := plan.Anomaly{Kind: results.StaleRead, Request: name, With: sc.Rollout.With()}
+		f := Finding{
+			Kind: results.StaleRead, Signature: []string{name, d.Name, anomaly.With},
+			Headline:  fmt.Sprintf("%s lacks %q%s, although %s has stored that", d.Name, sent[i], meanwhile(sc.Rollout), name),
+			Anomalies: []plan.Anomaly{anomaly.Adding(differencesOf(d.Name, nil, true)...)},
+		}
+		if sc.Rollout.Rollback != "" {
+			f.Remark = adviceOnRollbacks
+		}
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// resultOf returns the result of one GET request in a reading.
+func resultOf(reading state.Changes, request string) state.Changes {
+	return slices.DeleteFunc(reading.Only(state.Read), func(d *state.Delta) bool { return d.Name != request })
+}
+
 // statusOf returns the status of a GET request in a reading, if it has failed.
 func statusOf(reading state.Changes, request string) (status string, fails bool) {
-	for _, d := range reading.Only(state.Read) {
-		if d.Name == request {
-			return slices.Concat(d.Written()...).Value(StatusColumn)
-		}
+	for _, d := range resultOf(reading, request) {
+		return slices.Concat(d.Written()...).Value(StatusColumn)
 	}
 	return "", false
 }

@@ -2,86 +2,155 @@ package serial
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // The references of a deploy have its migration too, so no comparison with them shows what that loses. This file compares
 // the data of one reference before and after its upgrade.
 
+// A migration has the readings that show what an upgrade does to the data of a request.
+type migration struct {
+	request string
+	model   *compare.Model
+	// before and after are around the upgrade. In fresh, the new release has served the request itself.
+	before, after, fresh state.Changes
+}
+
+// A loss is a difference that a migration has made, with a sentence about it.
+type loss struct {
+	differences []plan.Difference
+	sentence    string
+}
+
 // lossesOfMigration returns a finding if the upgrade loses what the old release has stored for a request.
 func (s *Spec) lossesOfMigration(sc *Scenario) []Finding {
-	alone, idle := deployed(sc, UpgradeLast), deployedIdly(sc)
-	with, without := s.reference(alone), s.reference(idle)
-	model := s.learn(withScripts(s.profiled.scripts, alone.variations(2), idle.variations(2)), AfterSteps)
-	if s.missing != nil {
+	inOld, inNew := s.reference(deployed(sc, UpgradeLast)), s.reference(deployed(sc, UpgradeFirst))
+	idle := s.reference(deployedIdly(sc))
+	m := migration{
+		request: s.Actions[sc.Steps[0].Action].Name, model: s.modelOfDeploy(sc, AfterSteps),
+		before: s.withoutIgnored(inOld.BeforeUpgrade), after: s.withoutIgnored(inOld.Changes[AfterSteps]),
+		fresh: s.withoutIgnored(inNew.Changes[AfterSteps]),
+	}
+	if s.missing != nil || inOld.Responses[0].Outcome != Accepted {
 		return nil
 	}
-	input := inputsOf(alone.Steps)[0]
-	name := s.Actions[input.Action].Name
-	sent := append(wordsOf(with.Sent), input.Value(len(s.Actions)))
-	before, after := s.withoutIgnored(with.BeforeUpgrade), s.withoutIgnored(with.Changes[AfterSteps])
+	losses := slices.Concat(
+		m.lostEffects(s.withoutIgnored(idle.BeforeUpgrade), s.withoutIgnored(idle.Changes[AfterSteps])),
+		m.lostWords(s.wordsSent(sc, inOld)),
+		m.changedResults(),
+	)
+	if losses == nil {
+		return nil
+	}
+	anomaly := plan.Anomaly{Kind: results.LostEffect, Request: m.request, With: plan.WithMigration}
+	for _, l := range losses {
+		anomaly = anomaly.Adding(l.differences...)
+	}
+	return []Finding{{
+		Kind: results.LostEffect, Headline: "after the upgrade, " + losses[0].sentence,
+		Signature: []string{m.request, plan.WithMigration}, Anomalies: []plan.Anomaly{anomaly}, OfReferences: true,
+		Remark: "If the new release does that on purpose, add the finding to the baseline.",
+	}}
+}
 
-	var lost []plan.Difference
-	var headline string
-	note := func(table, sentence string) {
-		lost = append(lost, differencesOf(table, nil, true)...)
-		if headline == "" {
-			headline = sentence
-		}
+// lostEffects returns all that the request has done, if the upgrade leaves the same data without it.
+func (m migration) lostEffects(idleBefore, idleAfter state.Changes) (losses []loss) {
+	if m.model.DiffRows(m.after, idleAfter) != nil {
+		return nil
 	}
-	if model.DiffRows(after, s.withoutIgnored(without.Changes[AfterSteps])) == nil {
-		for _, effect := range model.DiffRows(before, s.withoutIgnored(without.BeforeUpgrade)) {
-			note(effect.Table().Name, "after the upgrade, nothing is left of what "+name+" has stored")
-		}
+	for _, effect := range m.model.DiffRows(m.before, idleBefore) {
+		sentence := "nothing is left of what " + m.request + " has stored"
+		losses = append(losses, loss{differencesOf(effect.Table().Name, nil, true), sentence})
 	}
-	for _, d := range before {
-		holders := after // a value may move to any other table, and a GET request may show that it has another form
+	return losses
+}
+
+// lostWords returns the columns that have held a word of the request which is gone. A word may move to any other table.
+// A number may also get another unit, so it counts only if the new release would have kept it as it is.
+func (m migration) lostWords(sent []string) (losses []loss) {
+	for _, d := range m.before {
+		after, fresh := m.after, m.fresh // a GET request may show that a stored word has another form
 		if d.Origin == state.Read {
-			holders = slices.DeleteFunc(after.Only(state.Read), func(other *state.Delta) bool { return other.Name != d.Name })
+			after, fresh = resultOf(after, d.Name), resultOf(fresh, d.Name)
 		}
 		for _, word := range sent {
-			if holds(state.Changes{d}, word) && !holds(holders, word) {
-				note(d.Name, fmt.Sprintf("after the upgrade, %s has lost %q, which %s has stored", d.Name, word, name))
+			columns := columnsWith(d, word)
+			if columns == nil || holds(after, word) || isNumber(word) && !holds(fresh, word) {
+				continue
 			}
+			sentence := fmt.Sprintf("%s has lost %q, which %s has stored", d.Name, word, m.request)
+			losses = append(losses, loss{differencesOf(d.Name, columns, true), sentence})
 		}
 	}
-	if lost == nil {
-		return nil
+	return losses
+}
+
+// changedResults returns the parts of GET requests on which both releases agree, unless the data has been migrated.
+func (m migration) changedResults() (losses []loss) {
+	intended := m.model.DiffRows(m.before, m.fresh)
+	for _, d := range m.model.DiffRows(m.after, m.fresh) {
+		if d.Table().Origin != state.Read {
+			continue
+		}
+		isIntended := func(d compare.Difference) bool {
+			return slices.ContainsFunc(intended, func(other compare.Difference) bool { return meet(d, other) })
+		}
+		columns := slices.DeleteFunc(slices.Clone(d.Columns), func(column string) bool {
+			part := d
+			part.Columns = []string{column}
+			return isIntended(part)
+		})
+		what := "other rows"
+		if len(columns) > 0 {
+			what = "another " + strings.Join(columns, " and ")
+		} else if d.Columns != nil || isIntended(d) {
+			continue
+		}
+		sentence := fmt.Sprintf("%s returns %s for %s than either release does alone", d.Table().Name, what, m.request)
+		d.Columns = slices.Concat(columns) // nil without any
+		losses = append(losses, loss{differences([]compare.Difference{d}), sentence})
 	}
-	anomaly := plan.Anomaly{Kind: results.LostEffect, Request: name, With: plan.WithMigration}
-	return []Finding{{
-		Kind: results.LostEffect, Headline: headline, Signature: []string{name, plan.WithMigration}, OfReferences: true,
-		Anomalies: []plan.Anomaly{anomaly.Adding(lost...)},
-		Remark:    "If the new release deletes that on purpose, add the finding to the baseline.",
-	}}
+	return losses
 }
 
 func (s *Spec) withoutIgnored(reading state.Changes) state.Changes {
 	return slices.DeleteFunc(slices.Clone(reading), func(d *state.Delta) bool { return s.options.Ignore.Covers(d.Name) })
 }
 
-// holds reports whether a word is in some row that was inserted or updated.
-func holds(reading state.Changes, word string) bool {
-	for _, d := range reading {
-		for _, cell := range slices.Concat(d.Written()...) {
-			if slices.Contains(wordsOf(cell.Value), word) {
-				return true
-			}
-		}
-	}
-	return false
+// wordsSent returns the words of a rollout's request, given a reference that was upgraded after it.
+func (s *Spec) wordsSent(sc *Scenario, inOld *Reference) []string {
+	return append(wordsOf(inOld.Sent), sc.Steps[0].Value(len(s.Actions)))
 }
 
-// wordsOf returns the words of a text, in lower case. Mere numbers are left out, since a migration may give them
-// another unit.
-func wordsOf(text string) []string {
-	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' }
-	isNumber := func(word string) bool { return !strings.ContainsFunc(word, unicode.IsLetter) }
-	return slices.DeleteFunc(strings.FieldsFunc(strings.ToLower(text), isSeparator), isNumber)
+// holds reports whether a word is in some row that was inserted or updated.
+func holds(reading state.Changes, word string) bool {
+	return slices.ContainsFunc(reading, func(d *state.Delta) bool { return columnsWith(d, word) != nil })
 }
+
+func columnsWith(d *state.Delta, word string) (columns []string) {
+	for _, cell := range slices.Concat(d.Written()...) {
+		if slices.Contains(wordsOf(cell.Value), word) {
+			columns = append(columns, cell.Column)
+		}
+	}
+	return distinct(columns)
+}
+
+// wordsOf returns the words and numbers of a text, in lower case. The parts of a time are none, since they may be any.
+func wordsOf(text string) []string {
+	text = clockTime.ReplaceAllString(text, " ")
+	isSeparator := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' }
+	return strings.FieldsFunc(strings.ToLower(text), isSeparator)
+}
+
+var clockTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[-+:.\dZ]*`)
+
+func isNumber(word string) bool { return !strings.ContainsFunc(word, unicode.IsLetter) }

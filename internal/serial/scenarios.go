@@ -43,9 +43,12 @@ type Scenario struct {
 	LeftOut string
 	Step    uint64
 
-	finalWorks    bool
-	owesOldEffect bool // see [Spec.owesOldEffect]
-	successes     map[int]*success
+	// NotDeployed is a sentence on why the request can't be sent at the stage of its rollout, or "".
+	NotDeployed string `json:",omitempty"`
+
+	finalWorks bool
+	upgrades   []Upgrade // of the references that may explain a rollout
+	successes  map[int]*success
 }
 
 func (sc *Scenario) canCheckRecovery() bool { return sc.finalWorks || sc.Polls != nil }
@@ -57,7 +60,7 @@ func (sc *Scenario) IsBurst() bool {
 
 // Check returns an error unless the test lists all requests of a scenario, and one of them writes.
 func (w *Workload) Check(named plan.Scenario) error {
-	if named.Rollout != nil && w.Deploy == nil {
+	if named.Rollout != nil && named.Rollout.From == "" && w.Deploy == nil {
 		return errors.New("the scenario has a deploy, but the test names no new release")
 	}
 	writes := false
@@ -94,8 +97,8 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 		s.chooseFinals(p, sc)
 		if sc.Rollout == nil { // the new release has other sites
 			s.findWorkers(p, sc)
-		} else {
-			sc.owesOldEffect = s.owesOldEffect(sc)
+		} else if s.resolveRollout(sc); sc.upgrades == nil {
+			return sc
 		}
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)

@@ -20,7 +20,11 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	model := s.learn(p.scripts, AfterHours)
 	masks := model.Masks()
 	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Warnings: warningsOf(masks)}
-	c.HasDeploy = s.Deploy != nil
+	if d := s.Deploy; d != nil && d.Nodes == nil {
+		c.Warnings = append(c.Warnings, "no deploy is checked, since "+d.LeftOut)
+	} else if d != nil {
+		c.HasDeploy = true
+	}
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)
 	for _, name := range masks.Background {
 		c.Masked = append(c.Masked, "some rows of "+name)

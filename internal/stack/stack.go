@@ -89,7 +89,9 @@ type Service struct {
 	Hosts    []string // lines for /etc/hosts
 	Ports    []int    // TCP ports of the container, from "ports", "expose" and EXPOSE
 	Replicas int
-	Profiles []string
+	// StartsFirst says that an update starts a new container before it stops the old one.
+	StartsFirst bool `json:",omitempty"`
+	Profiles    []string
 
 	// Served are its TCP and UDP ports, without those of debuggers.
 	Served []int

@@ -26,7 +26,7 @@ func (o *options) choose(all []*service) (*choice, error) {
 	c, r := &choice{sides: make(map[*service]*sideKind)}, new(refusal)
 	for _, name := range o.named {
 		is := func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }
-		if !slices.ContainsFunc(all, is) {
+		if !slices.ContainsFunc(all, is) && o.revision.name == "" { // a revision may lack a service of today
 			r.say("an option names %q, which is not among these: %s", name, names(all))
 		}
 	}
@@ -68,7 +68,7 @@ func (o *options) choose(all []*service) (*choice, error) {
 			s = o.asItIs(s, all)
 			r.addProblems(s, o.ignored[s.Name])
 			o.checkPoolerLogin(s, all, r)
-			for _, p := range s.programs("") {
+			for _, p := range s.programs() {
 				if _, version, ok := strings.Cut(p.Path, "@"); ok && !isLocal(p) && !link.IsExact(version) {
 					r.add(s, stack.Problem{Text: fmt.Sprintf("it may run %s, and that version may be "+
 						"another tomorrow; name the service's program by compose.Package(%q, dir, args...)",

@@ -31,6 +31,8 @@ type Stack struct {
 	sides   []*running // the stand-ins for side services
 	mail    mailbox
 	up      chan struct{} // closed when Up returns
+	// isForDeploy says that workload.Serial deploys it. isRetargeted says that the test has upgraded it to a revision.
+	isForDeploy, isRetargeted bool
 }
 
 // A running service is one of a world.
@@ -38,6 +40,7 @@ type running struct {
 	*service
 	start          image.Start // of its server
 	nodes          []*sim.Node
+	replicas       int              // how many it is to have
 	primary        func() *sim.Node // nil unless the option Configure names it
 	job            bool             // another service waits for its end
 	started, ready chan struct{}    // closed when that is so
@@ -54,24 +57,20 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 	var tell func()
 	var err error
 	control.OfWorld(w).Outside(func() { tell, err = s.load() })
+	if err == nil {
+		err = s.assemble()
+	}
+	programs, old := s.programs(), control.OfWorld(w).OldRelease()
+	if err == nil && old != "" {
+		s, err = s.release(s.nameOf(old), true)
+	} else if err == nil && s.options.version != "" {
+		s, err = s.release(s.options.version, false)
+	}
 	if err != nil {
 		control.OfWorld(w).Refuse(fmt.Sprintf("compose: %s: %v", path, err))
 	}
-	var programs []control.Program
-	for _, one := range s.choice.chosen {
-		r := &running{service: one, started: make(chan struct{}), ready: make(chan struct{})}
-		if s.choice.sides[one] != nil {
-			s.sides = append(s.sides, r)
-			continue
-		}
-		r.job = s.isAwaited(r, completed)
-		s.running = append(s.running, r)
-		if s.options.replaced[r.Name] == nil {
-			programs = slices.Concat(programs, r.programs(s.options.version), r.programs(""))
-		}
-	}
-	if err := s.formClusters(); err != nil {
-		control.OfWorld(w).Refuse(fmt.Sprintf("compose: %s: %v", path, err))
+	if s.options.revision.name != "" {
+		programs = append(s.programs(), programs...)
 	}
 	kernel.Unmarked(0, func() { kernel.OnRealMachine(tell) }) // a note may explain why a program does not compile
 	control.OfWorld(w).Need(programs...)
@@ -87,21 +86,37 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 	}
 	all.Wait()
 	kernel.Unmarked(0, func() { // a scheduling point would change saved worlds
-		s.noteRolloutOrder()
+		control.OfWorld(w).AddStack(deployable{s})
 		close(s.up)
 	})
 	return s
 }
 
-// noteRolloutOrder has workload.Serial upgrade the nodes in the order that [Stack.Upgrade] takes.
-func (s *Stack) noteRolloutOrder() {
-	var names []string
+// assemble lists the services that have been chosen. It starts none.
+func (s *Stack) assemble() error {
+	for _, one := range s.choice.chosen {
+		r := &running{service: one, replicas: one.Replicas, started: make(chan struct{}), ready: make(chan struct{})}
+		if s.choice.sides[one] != nil {
+			s.sides = append(s.sides, r)
+			continue
+		}
+		if s.isForDeploy && one.StartsFirst && one.server == nil && one.Replicas == 1 { // its releases meet
+			r.replicas = 2
+		}
+		r.job = s.isAwaited(r, completed)
+		s.running = append(s.running, r)
+	}
+	return s.formClusters()
+}
+
+// programs returns the Go programs that the services need.
+func (s *Stack) programs() (all []control.Program) {
 	for _, r := range s.running {
-		for _, n := range r.nodes {
-			names = append(names, n.Name())
+		if s.options.replaced[r.Name] == nil {
+			all = append(all, r.programs()...)
 		}
 	}
-	control.OfWorld(s.world).NoteRolloutOrder(names)
+	return all
 }
 
 // formClusters decides how each server starts. Some do so as a part of a cluster, with others that run in this world.
@@ -207,11 +222,8 @@ func (s *Stack) start(r *running) {
 		close(r.started)
 		return
 	}
-	replicas := s.container(r).Replicas(r.Replicas)
+	replicas := s.replicasOf(r)
 	for i, replica := range replicas {
-		if !r.OnHost && replica.Image == nil {
-			replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
-		}
 		if s.options.configured[r.Name] != nil {
 			s.startConfigured(r, replica)
 			continue
@@ -245,10 +257,21 @@ func (s *Stack) start(r *running) {
 	}
 }
 
+// replicasOf returns the containers of a service.
+func (s *Stack) replicasOf(r *running) []control.Container {
+	replicas := s.container(r).Replicas(r.replicas)
+	for i, c := range replicas {
+		if !r.OnHost && c.Image == nil {
+			replicas[i].Env = append([]string{"HOSTNAME=" + cmp.Or(c.Hostname, c.Name)}, c.Env...)
+		}
+	}
+	return replicas
+}
+
 // container returns that of a service, as the options have it.
 func (s *Stack) container(r *running) control.Container {
 	c := r.container
-	c.Steps, c.Listen = s.steps(r, s.options.version), s.listen(r)
+	c.Steps, c.Listen = s.steps(r), s.listen(r)
 	c.Advice = func() string { return s.advice(r) }
 	c.Daemon, c.Sharing = c.Daemon && !r.job, s.choice.shares[r.Name]
 	if r.real != nil && !r.job {
@@ -268,9 +291,9 @@ func (s *Stack) container(r *running) control.Container {
 	return c
 }
 
-// steps returns those of a service at a version.
-func (s *Stack) steps(r *running, version string) []control.Step {
-	steps := atVersion(r.container.Steps, version)
+// steps returns those of a service, with the arguments that the option Program gives it.
+func (s *Stack) steps(r *running) []control.Step {
+	steps := slices.Clone(r.container.Steps)
 	if i := slices.Index(s.project.services, r.service) - len(s.project.services) + len(s.options.args); r.isProgram() {
 		steps[0].Args = slices.Concat(steps[0].Args, s.options.args[i])
 	}
@@ -387,50 +410,4 @@ func (s *Stack) Healthy() error {
 func (s *Stack) checks(r *running) bool {
 	return r.health != nil && s.options.replaced[r.Name] == nil &&
 		!slices.Contains(s.options.ignored[r.Name], "healthcheck")
-}
-
-// Upgrade is a rolling upgrade, or a rollback, to the Go programs of a git revision. The revision "" is the working
-// tree. It takes one node after the other, in the order in which they started, and waits for each to be ready. Jobs
-// run again. Without arguments it takes all services whose programs are built from the repository.
-//
-// If a node is not ready within ten minutes of virtual time, Upgrade stops there and returns an error.
-func (s *Stack) Upgrade(revision string, services ...string) error {
-	var programs []control.Program
-	for _, r := range s.named(services) {
-		if s.options.replaced[r.Name] == nil {
-			programs = append(programs, r.programs(revision)...)
-		}
-	}
-	control.OfWorld(s.world).Need(programs...)
-	for _, r := range s.named(services) {
-		if s.options.replaced[r.Name] != nil || r.localPrograms() == nil {
-			if len(services) > 0 {
-				s.world.Fatalf("compose: %s can't be upgraded: it runs no program of the repository", r.Name)
-			}
-			continue
-		}
-		if heir := s.heirOf(r); heir != nil {
-			s.world.Fatalf("compose: %s can't run again, since %s has taken its volume over; name the services to upgrade",
-				r.Name, heir.Name)
-		}
-		for _, n := range r.nodes {
-			control.OfWorld(s.world).NoteUpgrade(n.Name(), cmp.Or(revision, "the working tree"))
-			control.OfNode(n).ReplaceSteps(s.steps(r, revision))
-			if err := s.await(r, n, true); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// heirOf returns a service that has taken over a volume of the job r, or nil.
-func (s *Stack) heirOf(r *running) *running {
-	for _, other := range s.running {
-		from := func(v stack.Inherited) bool { return v.Service == r.Name && !s.choice.shares[other.Name].Covers(v.To) }
-		if slices.ContainsFunc(other.Inherited, from) && !slices.Contains(s.options.ignored[other.Name], "volumes") {
-			return other
-		}
-	}
-	return nil
 }

@@ -26,6 +26,8 @@ type options struct {
 	configured map[string][]services.Option
 	named      []string // services that options name
 
+	withoutOwnImages bool // the Dockerfiles are followed, whatever the cache has
+
 	digestOf func(image string) string // see control.World.ImageDigest
 
 	probe   bool     // see hooks.TrialOption
@@ -36,6 +38,8 @@ type options struct {
 type reading struct {
 	files, envFiles, profiles, variables, programs []string
 	answers                                        []stack.Answer
+
+	revision revision // whose files are read
 
 	dir     string  // of the test; "" for the working directory
 	offers  []offer // that the cache has
@@ -75,8 +79,8 @@ func Program(dir string, args ...string) Option {
 	return Option{func(o *options) { o.programs, o.args = append(o.programs, dir), append(o.args, args) }}
 }
 
-// Version starts the Go programs as a git revision has them, such as "HEAD~1" or "v1.4.0". All other files are
-// those of the working tree. [Stack.Upgrade] goes on from there.
+// Version starts the stack as a git revision has it, such as "HEAD~1" or "v1.4.0", with that revision's programs, files
+// and settings. [Stack.Upgrade] goes on from there, and workload.Serial checks the deploy to the working tree.
 func Version(revision string) Option {
 	return Option{func(o *options) { o.version = revision }}
 }

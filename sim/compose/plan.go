@@ -89,7 +89,7 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 				planned.Notes = append(planned.Notes, known.Mask(note))
 			}
 			plan.Services = append(plan.Services, planned)
-			for _, program := range one.programs("") {
+			for _, program := range one.programs() {
 				plan.Packages = append(plan.Packages, stackplan.Package(program))
 			}
 			if one.login.SQL != nil {
@@ -171,7 +171,7 @@ func (s *Stack) commandsOf(one *service) (all []stackplan.Command) {
 		}
 		return all
 	}
-	for _, step := range s.steps(&running{service: one}, "") {
+	for _, step := range s.steps(&running{service: one}) {
 		if add(step.Args, step.Program.Path, step.Program.Tags, false); step.Script != nil {
 			for _, g := range step.Script.Guests {
 				if isLocal(g.Program) {

@@ -43,7 +43,7 @@ func (s *Stack) listen(r *running) control.Listen {
 				return l
 			}
 		default:
-			for _, replica := range other.container.Replicas(other.Replicas) {
+			for _, replica := range other.container.Replicas(other.replicas) {
 				l.Unless = append(l.Unless, replica.Name)
 			}
 		}

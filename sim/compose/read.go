@@ -85,7 +85,7 @@ func (r reading) read() (*stack.Stack, error) {
 // path returns the name by which this process finds a file of an option.
 func (r reading) path(name string) string {
 	if r.dir == "" || filepath.IsAbs(name) {
-		return name
+		return r.revision.find(name)
 	}
 	return filepath.Join(r.dir, name)
 }
@@ -161,6 +161,9 @@ func (o *options) project() *project {
 	where, _ := filepath.Abs(".")
 	key := fmt.Sprintf("%q %#v", where, o.reading)
 	plain := once(key, o.prepare)
+	if o.withoutOwnImages {
+		return plain
+	}
 	possible := o.possibleOffers(plain.services)
 	return once(fmt.Sprintf("%s %q", key, possible), func() *project { return o.withImages(plain, possible) })
 }
@@ -171,6 +174,7 @@ func (r reading) prepare() *project {
 	var s *stack.Stack
 	if s, p.err = r.read(); p.err == nil {
 		for i := range s.Services {
+			r.revision.claim(&s.Services[i])
 			if from, o := &s.Services[i], r.offerFor(s.Services[i].Name); o != nil && from.OnImage != nil {
 				p.services = append(p.services, prepareOnImage(from, o.digest))
 			} else {

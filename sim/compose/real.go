@@ -29,6 +29,7 @@ func (o *options) asItIs(s *service, all []*service) *service {
 	}
 	described := s.read
 	chosen := &service{Service: &described, container: s.container, login: s.login, real: real, unpulled: missing}
+	chosen.digest = s.digest
 	// A problem without a key comes from reading a script, which now runs instead.
 	isOfScript := func(p stack.Problem) bool { return p.Key == "" }
 	chosen.Problems = slices.DeleteFunc(slices.Clone(described.Problems), isOfScript)

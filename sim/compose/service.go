@@ -33,6 +33,7 @@ type service struct {
 	real      *image.Real    // nil unless its image runs as it is
 	own       *image.Own     // nil unless it runs on the image that the team has built
 	read      stack.Service  // as the reader has it
+	digest    func() string  // of read; see digestOf
 }
 
 // clients are the images that jobs use for their commands, with their entrypoints.
@@ -53,8 +54,22 @@ func newService(from *stack.Service) *service {
 	}}
 	s.read = *from
 	s.read.Problems = slices.Clone(from.Problems)
+	s.digest, s.container.Bound = digestOf(&s.read), boundPaths(from)
 	s.container.Address, _ = netip.ParseAddr(from.Address) // "" is none
 	return s
+}
+
+// boundPaths returns the mounts of a service that have files of the repository.
+func boundPaths(s *stack.Service) (paths []string) {
+	if s.OnHost {
+		return []string{"/"}
+	}
+	for _, a := range s.Attached {
+		if a.Copied {
+			paths = append(paths, a.Path)
+		}
+	}
+	return paths
 }
 
 // prepare works out what a service becomes. It adds to its problems and notes. CanRun returns why real programs
@@ -191,29 +206,15 @@ func kindOf(name string) *image.Kind {
 	return nil
 }
 
-// programs returns the Go programs that the service needs, at a version.
-func (s *service) programs(version string) (all []control.Program) {
+// programs returns the Go programs that the service needs.
+func (s *service) programs() (all []control.Program) {
 	if s.server != nil {
 		all = append(all, s.server.Programs...)
 	}
-	for _, step := range slices.Concat(atVersion(s.container.Steps, version), s.health) {
+	for _, step := range slices.Concat(s.container.Steps, s.health) {
 		all = append(all, step.Programs()...)
 	}
 	return all
-}
-
-// atVersion returns steps whose programs are those of a git revision, or with "" those of the working tree.
-func atVersion(steps []control.Step, version string) []control.Step {
-	steps = slices.Clone(steps)
-	for i, s := range steps {
-		steps[i] = s.WithPrograms(func(p control.Program) control.Program {
-			if version != "" && isLocal(p) {
-				p.Path += "@" + version
-			}
-			return p
-		})
-	}
-	return steps
 }
 
 // isLocal reports whether a program is one of the repository.

@@ -55,6 +55,9 @@ func commandName(command string) string { return strings.TrimSuffix(path.Base(co
 
 // relative returns the directory of a program as the test would write it. A release stays as it is.
 func relative(program string) string {
+	if dir, revision, isOfRevision := strings.Cut(program, atSign); isOfRevision {
+		return relative(dir) + "@" + revision
+	}
 	if rel, err := filepath.Rel(reexec.Home(), program); err == nil && filepath.IsAbs(program) {
 		if rel = filepath.ToSlash(rel); rel != "." && !strings.HasPrefix(rel+"/", "../") {
 			return "./" + rel

@@ -61,8 +61,14 @@ type Serial[C any] struct {
 	// A report offers the entries for a difference that looks like bookkeeping.
 	Ignore []string
 	// Storm limits the faults. By default, no clock jumps, and no outside service crashes. If its Versions name a new
-	// release, each request is also sent at each stage of the deploy to that release.
+	// release, the deploy to that one is checked as with DeployFrom.
 	Storm sim.Storm
+	// DeployFrom is the git revision that runs in production, such as "origin/main". Each write is then also sent at
+	// each stage of the deploy from there to the working tree, and around its rollback. The flag -sim.deployfrom
+	// overrides it. See https://github.com/terrella-go/terrella/blob/main/docs/deploys.md.
+	DeployFrom string
+	// NoRollback says that the old release never runs again once a deploy is done.
+	NoRollback bool
 }
 
 // An Action is a request or a function of [Serial], with what the test knows about it. It needs either Request, or
@@ -113,6 +119,7 @@ func (l Serial[C]) runAlone(w *sim.World, s System[C]) {
 	scenario.Run(w, scenario.Test{
 		Workload: serial.Workload{Actions: listed, Ignore: l.Ignore}, Storm: l.Storm,
 		Clients: clients, Servers: len(s.Servers), AwaitServers: clients.awaitServers, Texts: texts,
+		GetThrough: clients.getThrough, DeployFrom: l.DeployFrom, NoRollback: l.NoRollback,
 		Duration: cmp.Or(s.Duration, time.Minute), Recovery: cmp.Or(s.Recovery, 2*time.Minute),
 		RunsAllRecovery: s.Recovery > 0,
 	})

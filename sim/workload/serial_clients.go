@@ -311,7 +311,9 @@ func (s *serialClients[C]) remember(input serial.Input, got reply) {
 	}
 }
 
-func (s *serialClients[C]) Get() (all state.State) {
+func (s *serialClients[C]) Get() state.State { return s.getThrough(0) }
+
+func (s *serialClients[C]) getThrough(client int) (all state.State) {
 	unanswered := func(action int) bool {
 		_, has := s.known(serial.Main).answers[s.actions[action].Name]
 		return !has
@@ -321,7 +323,7 @@ func (s *serialClients[C]) Get() (all state.State) {
 		if !r.Reads || slices.ContainsFunc(r.Needs, unanswered) {
 			continue
 		}
-		body, err := s.get(i)
+		body, err := s.get(client, i)
 		t := &state.Table{Name: r.Name, Origin: state.Read, Rows: state.Document(body)}
 		if err != nil {
 			t.Rows = []state.Row{state.Row{}.With(serial.StatusColumn, strconv.Itoa(statusOf(err)))}
@@ -336,11 +338,11 @@ func (s *serialClients[C]) Get() (all state.State) {
 }
 
 // get tries a GET request a few times, since a server may first have to notice its dead connections.
-func (s *serialClients[C]) get(action int) (body string, err error) {
+func (s *serialClients[C]) get(client, action int) (body string, err error) {
 	const tries = 4
 	var got reply
 	for range tries {
-		got, err = s.send(0, serial.Input{Action: action}, nil)
+		got, err = s.send(client, serial.Input{Action: action}, nil)
 		if err == nil || failed(err) {
 			break
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // deploying starts replicas of the first release, and names the next one. That has the same statements unless it says
-// otherwise.
+// otherwise. A team that stops its only replica first never rolls back.
 func deploying(replicas int, next Release) func(*sim.World) {
 	next.Insert, next.List = cmp.Or(next.Insert, First.Insert), cmp.Or(next.List, First.List)
 	return func(w *sim.World) {
@@ -28,7 +28,7 @@ func deploying(replicas int, next Release) func(*sim.World) {
 		w.Version("next", boot(next))
 		workload.Run(w, system, workload.Serial[*workload.HTTP]{
 			Requests: []string{"POST /posts?title=$value&tag=news", "GET /posts"},
-			Storm:    sim.Storm{Versions: []string{"next"}},
+			Storm:    sim.Storm{Versions: []string{"next"}}, NoRollback: replicas == 1,
 		})
 	}
 }

@@ -73,10 +73,18 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	defer pauseAlarm()()
 	needed := link.Union(link.Held(), missing)
 	binary, err = o.rebuildWith(link.Union(needed, link.Wanted(began.dir)), needed)
+	forgetSuperseded(missing)
 	if err == nil && shares && cache.Keep(binary, beside) == nil {
 		return beside, nil
 	}
 	return binary, err
+}
+
+// forgetSuperseded keeps the binary from growing with each commit from which a test deploys.
+func forgetSuperseded(latest []link.Program) {
+	link.Remember(began.dir, slices.DeleteFunc(link.Wanted(began.dir), func(old link.Program) bool {
+		return slices.ContainsFunc(latest, func(p link.Program) bool { return p.Supersedes(old) })
+	}))
 }
 
 // StartAgain turns this process into another test binary, with the arguments that it began with and some
@@ -137,12 +145,19 @@ func Tool(program string) (string, error) {
 		if args[0] == "build" {
 			Notify("terrella: building " + program + ", which is done once\n")
 		}
-		cmd := exec.Command("go", args...)
-		cmd.Dir, cmd.Env = dir, append(toolchain.ForCompilers(began.env), "PWD="+dir)
-		return cmd
+		return ordinaryGo(dir, args...)
 	}
 	return link.Build{Go: goCommand, Dir: began.dir}.Tool(program)
 }
+
+func ordinaryGo(dir string, args ...string) *exec.Cmd {
+	cmd := exec.Command("go", args...)
+	cmd.Dir, cmd.Env = dir, append(toolchain.ForCompilers(began.env), "PWD="+dir)
+	return cmd
+}
+
+// Sources returns a build that can tell what the programs of this test are made of.
+func Sources() link.Build { return link.Build{Go: ordinaryGo, Dir: began.dir} }
 
 // Home returns the directory of the package whose tests this process runs.
 func Home() string { return began.dir }

@@ -33,8 +33,19 @@ const UncheckedWrite = "unchecked write"
 // WithBurst stands for the other requests of a burst.
 const WithBurst = "a burst"
 
-// These stand for a deploy: during which the request was sent, after its work was done, and before it was sent.
-const WithDeploy, WithMigration, WithRelease = "a deploy", "a later deploy", "an earlier deploy"
+// These stand for the parts of a deploy.
+const (
+	WithDeploy       = "a deploy"          // during which the request was sent
+	WithMigration    = "a later deploy"    // after its work was done
+	WithRelease      = "an earlier deploy" // before it was sent
+	WithRollback     = "a rollback"
+	WithInterruption = "an interrupted deploy" // after its work was done
+)
+
+// IsPartOfDeploy reports whether a name in an anomaly is one of those.
+func IsPartOfDeploy(name string) bool {
+	return slices.Contains([]string{WithDeploy, WithMigration, WithRelease, WithRollback, WithInterruption}, name)
+}
 
 // ClientView is what a client has learnt of its request.
 type ClientView string
@@ -106,6 +117,10 @@ func (a Anomaly) Title() string {
 		text += " before a deploy"
 	case WithRelease:
 		text += " after a deploy"
+	case WithRollback:
+		text += " around a rollback"
+	case WithInterruption:
+		text += " before an interrupted deploy"
 	default:
 		text += " racing with " + a.With
 	}

@@ -3,6 +3,7 @@ package plan
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,20 +11,29 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 )
 
-// A Rollout says how far a deploy has come when the request of a scenario is sent. The nodes are upgraded in the order
-// in which they were added. All that are left follow once the request is done with.
+// A Rollout says how far a deploy has come when the request of a scenario is sent. The nodes are upgraded one by one.
+// All that are left follow once the request is done with.
 type Rollout struct {
+	// From is the commit of the old release. It is empty if the test starts that release by itself.
+	From string `json:"from,omitempty"`
 	// Upgraded is how many nodes have got the new release. Some may be jobs, such as migrations.
 	Upgraded int `json:"upgraded,omitempty"`
 	// Worker is the release that gets the first chance at the work which the request leaves behind, while the other is
 	// paused. It is set if both run.
 	Worker Release `json:"worker,omitempty"`
-	// Stopped is how many of the last nodes have been stopped, if none is upgraded. Their work waits for the new release.
+	// Server is the release that gets the request, if replicas of both have one name.
+	Server Release `json:"server,omitempty"`
+	// Stopped is how many nodes have been stopped, of those that are the last to change their release. Their work waits
+	// for the other one.
 	Stopped int `json:"stopped,omitempty"`
 	// Delay puts the request off, so that it comes at another moment between two rounds of a worker.
 	Delay Duration `json:"delay,omitempty"`
 	// Client is the one that sends the request, from 0. Clients may have different servers.
 	Client int `json:"client,omitempty"`
+	// Rollback is set if all nodes are upgraded, and then get the old release again for a while.
+	Rollback Rollback `json:"rollback,omitempty"`
+	// Interrupt is the commit of the upgrade, from 1, after which its node is killed. The request is done by then.
+	Interrupt int `json:"interrupt,omitempty"`
 }
 
 // A Release is one of the two in a deploy.
@@ -35,19 +45,67 @@ const (
 	NewRelease Release = "new"
 )
 
+// A Rollback says when a deploy is undone.
+type Rollback string
+
+// The moments of a rollback.
+const (
+	BeforeRequest Rollback = "before the request"
+	AfterResponse Rollback = "after the response"
+	AfterWork     Rollback = "after the work"
+)
+
+// Commit returns From. The rollout may be nil.
+func (r *Rollout) Commit() string {
+	if r == nil {
+		return ""
+	}
+	return r.From
+}
+
 // IsMixed reports whether both releases run.
 func (r *Rollout) IsMixed() bool { return r != nil && r.Upgraded > 0 }
 
+// IsServedByOld reports whether only the old release runs when the request is sent.
+func (r *Rollout) IsServedByOld() bool {
+	return !r.IsMixed() && (r.Rollback == "" || r.Rollback == BeforeRequest)
+}
+
+// With returns what an [Anomaly] of the rollout has for that.
+func (r *Rollout) With() string {
+	switch {
+	case r.Rollback != "":
+		return WithRollback
+	case r.Interrupt > 0:
+		return WithInterruption
+	}
+	return WithDeploy
+}
+
 // Stage says when the request is sent, as in "just before the upgrade".
-func (r *Rollout) Stage() string {
+func (r *Rollout) Stage() (text string) {
 	switch {
 	case r.IsMixed():
-		return fmt.Sprintf("after the upgrade of %s, with its work left to the %s release",
-			source.Count(r.Upgraded, "node"), r.Worker)
-	case r.Stopped > 0:
-		return "just before the upgrade, with " + source.Count(r.Stopped, "node") + " stopped"
+		text = "after the upgrade of " + source.Count(r.Upgraded, "node")
+		if r.Server != "" {
+			text = fmt.Sprintf("to the %s release %s", r.Server, text)
+		}
+		return fmt.Sprintf("%s, with its work left to the %s release", text, r.Worker)
+	case r.Interrupt > 0:
+		return fmt.Sprintf("before an upgrade that is interrupted at its commit %d", r.Interrupt)
+	case r.Rollback == BeforeRequest:
+		return "to the old release after a rollback"
+	case r.Rollback == AfterWork:
+		return "to the new release, which is later rolled back"
+	case r.Rollback == AfterResponse:
+		text = "just before a rollback"
+	default:
+		text = "just before the upgrade"
 	}
-	return "just before the upgrade"
+	if r.Stopped > 0 {
+		text += ", with " + source.Count(r.Stopped, "node") + " stopped"
+	}
+	return text
 }
 
 // String differs for all rollouts.
@@ -59,22 +117,38 @@ func (r *Rollout) String() string {
 	if r.Client > 0 {
 		parts = append(parts, "from the second client")
 	}
+	if r.From != "" {
+		parts = append(parts, fmt.Sprintf("in the deploy from %.12s", r.From))
+	}
 	return strings.Join(parts, ", ")
 }
+
+var commitHash = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
 
 // check returns an error if the rollout makes no sense for its scenario.
 func (r *Rollout) check(s Scenario) error {
 	first := s.Steps[slices.IndexFunc(s.Steps, func(step Step) bool { return step.Start != Setup })]
+	releases := []Release{"", OldRelease, NewRelease}
+	problem := ""
 	switch {
 	case len(s.Requests()) != 1 || first.Request == "" || first.Copies > 0 || s.HasTest():
 		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one request, and then only skips")
-	case min(r.Upgraded, r.Stopped, r.Client) < 0 || r.Client > 1:
-		return errors.New("plan.scenario.rollout has a negative number, or another client than 0 or 1")
+	case r.From != "" && !commitHash.MatchString(r.From):
+		problem = "is from no whole hash of a commit"
+	case min(r.Upgraded, r.Stopped, r.Client, r.Interrupt) < 0 || r.Client > 1:
+		problem = "has a negative number, or another client than 0 or 1"
 	case r.Delay < 0 || time.Duration(r.Delay) > time.Hour:
-		return errors.New("plan.scenario.rollout has a delay that is negative, or longer than an hour")
-	case r.IsMixed() && (r.Stopped > 0 || r.Worker != OldRelease && r.Worker != NewRelease):
-		return fmt.Errorf("plan.scenario.rollout has upgraded nodes, so it needs the worker %q or %q, and can stop none",
-			OldRelease, NewRelease)
+		problem = "has a delay that is negative, or longer than an hour"
+	case !slices.Contains(releases, r.Server) || !slices.Contains(releases, r.Worker):
+		problem = fmt.Sprintf("has another release than %q or %q", OldRelease, NewRelease)
+	case !slices.Contains([]Rollback{"", BeforeRequest, AfterResponse, AfterWork}, r.Rollback):
+		problem = fmt.Sprintf("has another rollback than %q, %q or %q", BeforeRequest, AfterResponse, AfterWork)
+	case r.IsMixed() && (r.Worker == "" || r.Stopped > 0 || r.Rollback != ""):
+		problem = "has upgraded nodes, so it needs a worker, and can neither stop a node nor roll back"
+	case r.Interrupt > 0 && (r.IsMixed() || r.Stopped > 0 || r.Rollback != ""):
+		problem = "has an interrupt, so it can't upgrade, stop or roll back any node"
+	default:
+		return nil
 	}
-	return nil
+	return errors.New("plan.scenario.rollout " + problem)
 }

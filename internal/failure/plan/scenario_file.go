@@ -82,3 +82,11 @@ func (s *StoredScenario) steps() ([]Step, error) {
 	last.Start = Start(s.Timing)
 	return []Step{{Request: s.Requests[0]}, last}, nil
 }
+
+// OldRelease returns the commit from which the scenario deploys, or "". The scenario may be nil.
+func (s *StoredScenario) OldRelease() string {
+	if s == nil {
+		return ""
+	}
+	return s.Rollout.Commit()
+}

@@ -106,7 +106,7 @@ func (s *testSearch) hasSought(a plan.Anomaly) bool {
 		return false
 	}
 	for _, name := range []string{a.Request, a.With} {
-		isOfDeploy := name == plan.WithDeploy || name == plan.WithMigration || name == plan.WithRelease
+		isOfDeploy := plan.IsPartOfDeploy(name)
 		if isOfDeploy && !c.HasDeploy {
 			return false
 		}

@@ -61,6 +61,7 @@ func (s *testSearch) idleFlags() (reasons []string) {
 	}
 	needsSerial("-sim.overview", s.options.Overview != "")
 	needsSerial("-sim.since", s.options.Since != "")
+	needsSerial("-sim.deployfrom", s.options.DeployFrom != "")
 	needsSerial("-sim.part", s.options.Shard.IsPart())
 	return reasons
 }

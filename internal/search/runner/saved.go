@@ -174,6 +174,11 @@ func (s *savedFailures) read(name string, shared bool) {
 	_ = folders.Add(filepath.Dir(name)) // else the file is not in it, which is said of it
 	file, err := migrate.ReadFailureIn(&folders, name)
 	switch {
+	case err == nil && file.Test == s.t.Name() && file.Plan.Scenario.OldRelease() != "":
+		// That release may be long gone. The sweep of a run that names it has the same world.
+		s.t.Logf("sim: %s is a failure of the deploy from %.12s, so only a replay runs it",
+			outside.Line(name), file.Plan.Scenario.OldRelease())
+		return
 	case err == nil && file.Test == s.t.Name():
 		s.files = append(s.files, &options.File{Name: filepath.ToSlash(name), File: file})
 		return

@@ -142,6 +142,8 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 		return r.afterBaseline(in, o)
 	case in.scenario.HasTest(): // only its races are judged
 		return nil
+	case o.Serial != nil && o.Serial.Interrupted:
+		return r.nextInterrupt(in)
 	}
 	for _, next := range secondFaults(in, o, r.known) {
 		if key := fmt.Sprint(next.depth, " ", next.key); !r.tried[key] {
@@ -151,6 +153,14 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 		}
 	}
 	return append(list, r.untilJob(in, o)...)
+}
+
+// nextInterrupt returns the world whose upgrade gets one commit further than that of an injection.
+func (r *requestPlan) nextInterrupt(in *injection) []*injection {
+	scenario, rollout := *in.scenario, *in.scenario.Rollout
+	rollout.Interrupt++
+	scenario.Rollout = &rollout
+	return []*injection{r.injection(&scenario, in.rank)}
 }
 
 // awaitFault notes a line that writes as untested, unless it has been noted before.

@@ -38,6 +38,12 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	ref.SetupError = setupError
 	ref.Began = r.stored.Began()
 	time.Sleep(lead + time.Duration(script.Delay())*phase)
+	if script.Upgrade != 0 {
+		f.beginDeploy()
+	}
+	if script.Upgrade == serial.UpgradeFirst {
+		f.upgradeAll()
+	}
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
 		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused
@@ -46,9 +52,6 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	if script.Ending == serial.Tracing {
 		ref.Shown = f.trace(script.Steps[0].Input)
 		return ref
-	}
-	if script.Upgrade == serial.UpgradeFirst {
-		f.upgradeAll()
 	}
 	allWrites, stopAll := f.watchWrites()
 	defer stopAll()
@@ -62,7 +65,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
 	}
 	if script.Upgrade == serial.UpgradeLast {
-		time.Sleep(f.longerThanARound())
+		f.outlastWork()
 		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textOf(script.Steps)
 		f.upgradeAll()
 	}

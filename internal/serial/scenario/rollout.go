@@ -1,61 +1,145 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/world/api"
+	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
 )
 
-// A rollout upgrades the nodes of a world to the release that the test's storm names.
+// A rollout takes the nodes of a world from the old release to the new one, and perhaps back.
 type rollout struct {
-	// old has the nodes that are still to be upgraded, in order, and upgraded the others.
-	old, upgraded []*sim.Node
+	turns []control.Turn
+	// upgraded is how many of the first have the new release.
+	upgraded int
+	// interrupt is [plan.Rollout.Interrupt].
+	interrupt int
 }
 
-// prepareDeploy notes the nodes to upgrade, and returns the deploy that the test checks. That is nil if it has none.
-func (r *run) prepareDeploy() *serial.Deploy {
-	if r.Storm.Versions == nil {
-		return nil
+func (r *run) release() control.Release {
+	named := control.Release{From: r.DeployFrom, Versions: r.Storm.Versions}
+	if named.Versions != nil {
+		for _, n := range r.Storm.Nodes {
+			named.Nodes = append(named.Nodes, n.Name())
+		}
 	}
-	var names []string
-	for _, n := range r.Storm.Nodes {
-		names = append(names, n.Name())
-	}
-	nodes, err := r.inside.Upgradable(names, r.Storm.Versions)
+	return named
+}
+
+// namedDeploy returns the deploy that the test checks. That is nil if it has none.
+func (r *run) namedDeploy() *serial.Deploy {
+	d, err := r.inside.NamedDeploy(r.release())
 	if err != nil {
-		time.Sleep(tick) // a world that lacks a program ends here, and the test is linked with it
-		r.refuse("Serial.Storm.Versions: %v", err)
+		r.refuse("Serial can't check the deploy: %v", err)
 	}
-	r.old = api.HandlesOf[*sim.Node](nodes)
-	return &serial.Deploy{Nodes: len(nodes), Servers: r.Servers}
+	if d != nil {
+		d.Servers, d.RollsBack = r.Servers, !r.NoRollback
+		d.Interrupts = !slices.Contains(r.Storm.Without, "kill") &&
+			(r.Storm.Kinds == nil || slices.Contains(r.Storm.Kinds, "kill"))
+	}
+	return d
 }
 
-// upgrade goes on until so many nodes have got the new release, and waits for their servers. A job runs to its
-// end before the next node's turn.
+// beginDeploy is called in a world that has one, before anything is upgraded.
+func (r *run) beginDeploy() {
+	var err error
+	if r.turns, err = r.inside.Turns(r.release()); err != nil {
+		r.refuse("Serial can't check the deploy: %v", err)
+	}
+}
+
+// upgrade goes on until so many nodes have got the new release, and waits for their servers.
 func (r *run) upgrade(nodes int) {
-	for len(r.old) > 0 && len(r.upgraded) < nodes {
-		n := r.old[0]
-		r.old, r.upgraded = r.old[1:], append(r.upgraded, n)
-		isJob := r.inside.IsJob(n.Name())
-		r.inside.Upgrade(n.Name(), r.Storm.Versions)
-		for end := r.world.Elapsed() + r.Recovery; isJob && !r.inside.IsJob(n.Name()) && r.world.Elapsed() < end; {
-			time.Sleep(tick)
+	for ; r.upgraded < min(nodes, len(r.turns)); r.upgraded++ {
+		turn, end := r.turns[r.upgraded], func() {}
+		if r.interrupt > 0 {
+			end = r.inside.Interrupt(turn.Node, r.interrupt)
+		}
+		r.takeTurn(turn, plan.NewRelease, "the upgrade")
+		end()
+	}
+	r.AwaitServers()
+	time.Sleep(r.jobTime())
+}
+
+func (r *run) upgradeAll() { r.upgrade(len(r.turns)) }
+
+// rollBack gives all nodes the old release again, the last one first. The migrations stay.
+func (r *run) rollBack() {
+	for ; r.upgraded > 0; r.upgraded-- {
+		if turn := r.turns[r.upgraded-1]; !turn.IsJob {
+			r.takeTurn(turn, plan.OldRelease, "the rollback")
 		}
 	}
 	r.AwaitServers()
 	time.Sleep(r.jobTime())
 }
 
-func (r *run) upgradeAll() { r.upgrade(len(r.upgraded) + len(r.old)) }
+func (r *run) takeTurn(turn control.Turn, to plan.Release, what string) {
+	if err := turn.Take(to); err != nil {
+		control.OfNode(r.nodeOf(turn)).Fail(fmt.Sprintf("%s of %s fails: %v", what, turn.Node, err))
+	}
+}
 
-// longerThanARound leaves a margin for a worker that polls. The settling time is known to suffice only at the moments at
-// which the trials have sent their requests.
-func (r *run) longerThanARound() time.Duration { return 4 * r.settle }
+// nodeOf returns nil if the world does not have the node yet.
+func (r *run) nodeOf(turn control.Turn) *sim.Node {
+	if n := r.inside.Node(turn.Node); n != nil {
+		return api.HandleOf[*sim.Node](n)
+	}
+	return nil
+}
+
+// running returns the nodes that run a release.
+func (r *run) running(release plan.Release) (nodes []*sim.Node) {
+	turns := r.turns[r.upgraded:]
+	if release == plan.NewRelease {
+		turns = r.turns[:r.upgraded]
+	}
+	for _, turn := range turns {
+		if n := r.nodeOf(turn); n != nil && n.Running() {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+// others returns the nodes that run the other release. There are none for "".
+func (r *run) others(release plan.Release) []*sim.Node {
+	switch release {
+	case plan.OldRelease:
+		return r.running(plan.NewRelease)
+	case plan.NewRelease:
+		return r.running(plan.OldRelease)
+	}
+	return nil
+}
+
+// prefer has the names that both releases share lead to one of them, until end is called.
+func (r *run) prefer(release plan.Release) (end func()) {
+	var names []string
+	for _, n := range r.others(release) {
+		names = append(names, n.Name())
+	}
+	return r.inside.Avoid(names)
+}
+
+// outlastWork gives each worker a round, and lets caches expire. The settling time is known to suffice only for one
+// release, and only at the moments at which the trials have sent their requests.
+func (r *run) outlastWork() {
+	time.Sleep(r.settle)
+	if r.canSkip(staleAfter) {
+		r.skip(staleAfter)
+	} else {
+		time.Sleep(staleAfter)
+	}
+	time.Sleep(max(r.jobTime(), 2*r.settle))
+}
 
 // textOf returns the requests of some steps, as the test lists them.
 func (r *run) textOf(steps []serial.Step) (text string) {
@@ -67,74 +151,115 @@ func (r *run) textOf(steps []serial.Step) (text string) {
 	return text
 }
 
-func running(nodes []*sim.Node) []*sim.Node {
-	return slices.DeleteFunc(slices.Clone(nodes), func(n *sim.Node) bool { return !n.Running() })
-}
-
-// takeRollout is takeSteps for a scenario that sends its request during the deploy.
+// takeRollout is takeSteps for a scenario that sends its request during the deploy. All nodes end with the new release.
 func (c *check) takeRollout() {
-	sc := c.history.Scenario
-	stage, old := sc.Rollout, running(c.old)
+	stage := c.history.Scenario.Rollout
+	c.beginDeploy()
 	c.Clients.Get() // a cache may hold what the old release has put there
 	c.inside.Mark(faults.Storming)
 	c.world.Inject(c.storm()) // a sweep gives such a world no fault, but a plan may
 	time.Sleep(lead + time.Duration(stage.Delay))
-	if stage.IsMixed() {
-		c.upgrade(stage.Upgraded)
-	}
-	for _, n := range old[max(len(old)-stage.Stopped, 0):] {
-		n.Stop()
-	}
-	c.inside.Mark(faults.Requesting)
-	c.sendDuringRollout(stage)
-	if stage.IsMixed() {
-		c.leaveWorkTo(stage.Worker, sc.Steps[1:])
-		c.history.MixedResults = c.readResults()
+	switch {
+	case stage.IsMixed():
+		c.sendToBothReleases(stage)
+	case stage.Rollback != "":
+		c.sendAroundRollback(stage)
+	case stage.Interrupt > 0:
+		c.sendRequest(stage)
+		c.finishWork()
+		c.interrupt = stage.Interrupt
+	default:
+		c.stop(c.running(plan.OldRelease), stage.Stopped)
+		c.sendRequest(stage)
 		c.upgradeAll()
-	} else {
+		c.skipToJob()
+	}
+	if c.upgraded < len(c.turns) {
 		c.upgradeAll()
-		c.skipToJob(sc.Steps[1:])
 	}
 	c.world.Heal()
-	c.noteSkipped(sc.Steps)
+	c.noteSkipped(c.history.Scenario.Steps)
 	c.inside.Mark(faults.Checking)
 }
 
-// sendDuringRollout sends the request. If that fails while both releases run, it tries once more, since a node may only
-// have been slow to start.
-func (c *check) sendDuringRollout(stage *plan.Rollout) {
-	sc := c.history.Scenario
-	call := c.call(sc, stage.Client, sc.Steps[0].Input, 0)
-	c.history.Calls = []serial.Call{call}
-	if stage.IsMixed() && (call.Outcome == serial.Unknown || call.Outcome == serial.Unsent) {
-		time.Sleep(c.Duration)
-		c.history.Calls = append(c.history.Calls, c.call(sc, stage.Client, sc.Steps[0].Input, 0))
-	}
-}
-
-// leaveWorkTo pauses the nodes of the other release for as long as the work of the request takes, if the test allows
-// pauses. Some skips may lead to that work.
-func (c *check) leaveWorkTo(worker plan.Release, skips []serial.Step) {
-	paused := running(c.upgraded)
-	if worker == plan.NewRelease {
-		paused = running(c.old)
-	}
+// sendToBothReleases pauses the nodes of one release for as long as the work of the request takes, if the test allows
+// pauses. It then sends the GET requests to each release, and to the first again, since they may share a cache.
+func (c *check) sendToBothReleases(stage *plan.Rollout) {
+	c.upgrade(stage.Upgraded)
+	c.sendRequest(stage)
+	paused := c.others(stage.Worker)
 	if slices.Contains(c.Storm.Without, "pause") {
 		paused = nil
 	}
 	for _, n := range paused {
 		n.Pause()
 	}
-	time.Sleep(c.longerThanARound())
-	c.skipToJob(skips)
+	c.finishWork()
 	for _, n := range paused {
 		n.Resume()
 	}
-	time.Sleep(c.settle)
+	time.Sleep(c.jobTime())
+	for i, release := range []plan.Release{plan.NewRelease, plan.OldRelease, plan.NewRelease} {
+		end := c.prefer(release)
+		c.readMeanwhile(i % usualClients)
+		end()
+	}
 }
 
-func (c *check) skipToJob(skips []serial.Step) {
-	for _, step := range skips {
+func (c *check) sendAroundRollback(stage *plan.Rollout) {
+	c.upgradeAll()
+	if stage.Rollback == plan.BeforeRequest {
+		c.rollBack()
+	}
+	nodes := c.running(plan.NewRelease)
+	slices.Reverse(nodes)
+	c.stop(nodes, stage.Stopped)
+	c.sendRequest(stage)
+	if stage.Rollback == plan.AfterResponse {
+		c.rollBack()
+	}
+	c.finishWork()
+	if stage.Rollback == plan.AfterWork {
+		c.Clients.Get() // a cache may hold what the new release has put there
+		c.rollBack()
+	}
+	c.readMeanwhile(0)
+}
+
+// stop stops so many of the last of some nodes.
+func (c *check) stop(nodes []*sim.Node, count int) {
+	for _, n := range nodes[max(len(nodes)-count, 0):] {
+		n.Stop()
+	}
+}
+
+// sendRequest sends that of the scenario. If that fails although it has to work, it tries once more, since a node may
+// only have been slow to start.
+func (c *check) sendRequest(stage *plan.Rollout) {
+	defer c.prefer(stage.Server)()
+	sc := c.history.Scenario
+	c.inside.Mark(faults.Requesting)
+	call := c.call(sc, stage.Client, sc.Steps[0].Input, 0)
+	c.history.Calls = []serial.Call{call}
+	if serial.MustWork(stage) && (call.Outcome == serial.Unknown || call.Outcome == serial.Unsent) {
+		time.Sleep(c.Duration)
+		c.history.Calls = append(c.history.Calls, c.call(sc, stage.Client, sc.Steps[0].Input, 0))
+	}
+}
+
+func (c *check) readMeanwhile(client int) {
+	results := c.track(c.results, c.GetThrough(client))
+	c.history.Meanwhile = append(c.history.Meanwhile, serial.Reading{At: time.Now(), Changes: results})
+}
+
+// finishWork waits for all work of the request, which may include a scheduled job.
+func (c *check) finishWork() {
+	c.outlastWork()
+	c.skipToJob()
+}
+
+func (c *check) skipToJob() {
+	for _, step := range c.history.Scenario.Steps[1:] {
 		c.skip(step.Skip)
 		time.Sleep(c.jobTime())
 	}

@@ -37,10 +37,15 @@ type Test struct {
 	serial.Workload
 	Clients Clients
 	// These are needed only for a deploy. Servers is how many addresses the clients have, and AwaitServers waits a
-	// while for those to listen again. Texts has the request of each action as the test lists it, or "".
+	// while for those to listen again. GetThrough is Clients.Get for any client. Texts has the request of each action
+	// as the test lists it, or "".
 	Servers      int
 	AwaitServers func()
+	GetThrough   func(client int) state.State
 	Texts        []string
+	// DeployFrom and NoRollback are as the test has set them.
+	DeployFrom string
+	NoRollback bool
 
 	Storm sim.Storm
 	// Duration is how long a fault may last, and Recovery how long the system may take after that.
@@ -64,7 +69,7 @@ type run struct {
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
 	r.stores = NewStores(r.inside, t.Ignore)
-	r.Deploy = r.prepareDeploy()
+	r.Deploy = r.namedDeploy()
 	sequences, settle := r.inside.Begin(r.Workload)
 	r.settle = settle
 	r.connect(sequences)
@@ -76,6 +81,10 @@ func Run(w *sim.World, t Test) {
 	scenario, script := r.inside.Plan()
 	if script != nil {
 		r.inside.Deliver(r.follow(script, setupError))
+		return
+	}
+	if scenario.NotDeployed != "" {
+		r.inside.Report(serial.Verdict{Warnings: []string{scenario.NotDeployed}}, "")
 		return
 	}
 	r.mayExit = scenario.MayExit
@@ -96,6 +105,9 @@ func (r *run) refuse(format string, args ...any) {
 // connect gets the clients and the stores ready.
 func (r *run) connect(sequences int) {
 	if err := r.Clients.Connect(usualClients); err != nil {
+		if old := control.OfWorld(r.world).OldRelease(); old != "" {
+			r.refuse("Connect fails with the old release %.12s, so no deploy from there can be checked: %v", old, err)
+		}
 		r.refuse("Connect fails even without faults: %v", err)
 	}
 	r.inside.Stagger()

@@ -24,18 +24,19 @@ type Container struct {
 	recycled  recycledFiles
 
 	// What follows is guarded by the runtime's lock.
-	step          int      // that the present process runs
-	next          int      // that the next process runs
-	launched      launch   // the present step
-	finished      bool     // its last step has succeeded, and no policy starts it again
-	succeeded     bool     // its last step has, since it got its steps
-	said          string   // the last words of the process before
-	stopCode      int      // the exit code with which its process has obeyed a stop
-	between       bool     // its process has ended, and another of its steps follows
-	renew         bool     // its next start is that of a new container
-	guestStarted  bool     // its present start script has started a Go program
-	mainGoroutine uint64   // of the present process; see watchStart
-	ran           []string // the programs of the steps that it has started
+	step          int          // that the present process runs
+	next          int          // that the next process runs
+	launched      launch       // the present step
+	finished      bool         // its last step has succeeded, and no policy starts it again
+	succeeded     bool         // its last step has, since it got its steps
+	said          string       // the last words of the process before
+	stopCode      int          // the exit code with which its process has obeyed a stop
+	between       bool         // its process has ended, and another of its steps follows
+	renew         bool         // its next start is that of a new container
+	guestStarted  bool         // its present start script has started a Go program
+	mainGoroutine uint64       // of the present process; see watchStart
+	ran           []string     // the programs of the steps that it has started
+	formerFiles   *hooks.Image // that its disk still has, if it has got others
 	restarts      restarts
 	history       history
 	image         imageState

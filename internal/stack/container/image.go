@@ -34,9 +34,7 @@ func (c *Container) prepareImage() {
 	r := c.runtime
 	r.locked(func() { r.images = append(r.images, c.Image) })
 	c.node.Machine.FromImage, c.variables = true, nil
-	if !slices.ContainsFunc(c.Env, func(v string) bool { return strings.HasPrefix(v, "HOSTNAME=") }) {
-		c.Env = append([]string{"HOSTNAME=" + c.node.Machine.Name}, c.Env...)
-	}
+	c.setHostname()
 	if !c.Steps[0].InImage { // it has programs of the test, which no rehearsal can run
 		c.node.Machine.ImageUser = c.Image.User
 		return
@@ -140,4 +138,11 @@ func (c *Container) execInImage(command control.Command) (code int, err error) {
 		code = exitCode(err, false)
 	}
 	return code, err
+}
+
+// setHostname gives the container of an image the variable that Docker sets.
+func (c *Container) setHostname() {
+	if !slices.ContainsFunc(c.Env, func(v string) bool { return strings.HasPrefix(v, "HOSTNAME=") }) {
+		c.Env = append([]string{"HOSTNAME=" + c.node.Machine.Name}, c.Env...)
+	}
 }

@@ -1,6 +1,7 @@
 package container
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -18,9 +19,33 @@ func (c *Container) CurrentSteps() (steps []control.Step) {
 
 // ReplaceSteps stops the container, and starts it with other steps. One that is down gets them when it is back.
 func (c *Container) ReplaceSteps(steps []control.Step) {
-	n := c.node
 	c.runtime.linkSteps(steps)
-	c.locked(func() { c.Steps, c.renew = steps, c.Composed })
+	c.restartAfter(func() { c.Steps = steps })
+}
+
+// Replace is like ReplaceSteps, but also gives the container the files and the settings of another. It keeps its
+// names, its address and its volumes.
+func (c *Container) Replace(next control.Container) {
+	c.runtime.Check(&next)
+	c.restartAfter(func() {
+		c.formerFiles = cmp.Or(c.formerFiles, c.Files)
+		c.Steps, c.Env, c.Dir, c.Programs = next.Steps, next.Env, next.Dir, next.Programs
+		c.Files, c.Tmpfs, c.Volumes, c.Bound = next.Files, next.Tmpfs, next.Volumes, next.Bound
+		c.Listen, c.Daemon, c.Restart, c.MaxRestarts = next.Listen, next.Daemon, next.Restart, next.MaxRestarts
+		if c.Image != nil {
+			c.setHostname()
+		}
+	})
+	c.locked(func() { c.StopSignal, c.StopGrace = next.StopSignal, next.StopGrace })
+}
+
+// restartAfter makes a change under the lock, and then has a new container take the place of the present one.
+func (c *Container) restartAfter(change func()) {
+	n := c.node
+	c.locked(func() {
+		change()
+		c.renew = c.Composed
+	})
 	wasDown := n.State() == node.Crashed
 	if !wasDown {
 		n.Stop()
@@ -42,26 +67,22 @@ func (r *Runtime) Version(name string) (upgrade func(machine string)) {
 	if !isPath(name) {
 		return nil
 	}
-	version := r.Link(control.Program{Path: name})
+	r.Link(control.Program{Path: name})
 	return func(machine string) {
-		c := Of(r.Nodes.Named(machine))
-		if c == nil {
-			return
-		}
-		steps, changed := c.CurrentSteps(), false
-		for i, s := range steps {
-			steps[i] = s.WithPrograms(func(p control.Program) control.Program {
-				if now := link.Find(r.build(p)); changed || version == nil || now == nil || now.Package != version.Package {
-					return p
-				}
-				changed = true
-				return control.Program{Path: name}
-			})
-		}
-		if changed {
-			c.ReplaceSteps(steps)
+		n := r.Nodes.Named(machine)
+		if r.Runs(n, name) {
+			steps, _ := r.InRelease(n, []string{name})
+			Of(n).ReplaceSteps(steps)
 		}
 	}
+}
+
+// Runs reports whether a node has a program with the package of some version.
+func (r *Runtime) Runs(n *node.Node, version string) bool {
+	hasPackage := func(p control.Program) bool { return r.newestOf(p, []string{version}) != "" }
+	return Of(n) != nil && slices.ContainsFunc(Of(n).CurrentSteps(), func(s control.Step) bool {
+		return slices.ContainsFunc(s.Programs(), hasPackage)
+	})
 }
 
 func isPath(version string) bool {
@@ -77,7 +98,7 @@ func (r *Runtime) InRelease(n *node.Node, versions []string) (steps []control.St
 	}
 	for _, s := range c.CurrentSteps() {
 		steps = append(steps, s.WithPrograms(func(p control.Program) control.Program {
-			if name := r.newestOf(p, versions); name != "" && revisionOf(name) != revisionOf(p.Path) {
+			if name := r.newestOf(p, versions); name != "" && RevisionOf(name) != RevisionOf(p.Path) {
 				p.Path, programs = name, append(programs, name) // it keeps its build tags
 				r.Link(p)
 			}
@@ -101,8 +122,8 @@ func (r *Runtime) newestOf(p control.Program, versions []string) string {
 	return ""
 }
 
-// revisionOf returns "" for a program of the working tree.
-func revisionOf(path string) string {
+// RevisionOf returns "" for a program of the working tree.
+func RevisionOf(path string) string {
 	_, revision, _ := strings.Cut(path, "@")
 	return revision
 }

@@ -51,6 +51,7 @@ func (c *Container) keepOnlyVolumes() {
 			d.Remove(name)
 		}
 		outside(image, func(name string, _ bool) { copyEntry(d, name, image, name) })
+		c.renewBoundFiles(d, image)
 	})
 	c.node.Machine.ChangeDisk()
 	if lost != nil {
@@ -59,6 +60,28 @@ func (c *Container) keepOnlyVolumes() {
 			lost = append(lost[:shown], source.Count(len(lost)-shown, "more file"))
 		}
 		c.runtime.World.Logf("node %s gets a new container, which keeps only volumes, and so lacks %s", c.Name, strings.Join(lost, ", "))
+	}
+}
+
+// renewBoundFiles brings the files that are mounted from the repository up to date with an image. What the programs
+// have added to them stays.
+func (c *Container) renewBoundFiles(d, image *disk.Disk) {
+	if c.formerFiles == nil {
+		return
+	}
+	former := disk.New(disk.Options{Files: c.formerFiles})
+	c.formerFiles = nil
+	for _, dir := range c.Bound {
+		fs.WalkDir(former, diskName(dir), func(name string, e fs.DirEntry, err error) error {
+			if err == nil && !e.IsDir() {
+				d.Remove(name)
+			}
+			return nil
+		})
+		fs.WalkDir(image, diskName(dir), func(name string, _ fs.DirEntry, _ error) error {
+			copyEntry(d, name, image, name)
+			return nil
+		})
 	}
 }
 

@@ -35,6 +35,8 @@ type Container struct {
 	// keeps only the directories in Volumes.
 	Composed bool
 	Volumes  []string
+	// Bound are those of the volumes whose files come from the repository, and so change with its revision.
+	Bound []string
 	// Programs are the absolute paths of the scripts and guests on its disk.
 	Programs []string
 	// Inherited are the volumes that it takes over from jobs.

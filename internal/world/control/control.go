@@ -56,10 +56,13 @@ type Inside interface {
 	Patience(property string, within time.Duration) time.Duration
 	// Shorten does the same for a wait that lets results settle before they are checked.
 	Shorten(d time.Duration) time.Duration
-	// NoteUpgrade tells reports that a node is about to get another release.
-	NoteUpgrade(node, release string)
-	// NoteRolloutOrder says in which order a deploy takes some nodes. Any others come before them.
-	NoteRolloutOrder(nodes []string)
+	// NoteUpgrade tells reports what a deploy is about to do to a node, as in "is upgraded to v2".
+	NoteUpgrade(node, text string)
+	// OldRelease returns the commit whose programs the world has to begin with, since it checks a deploy. It is "" in
+	// all other worlds.
+	OldRelease() string
+	// AddStack lets workload.Serial deploy the services of a compose file.
+	AddStack(s Stack)
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
 	Hangs(waited time.Duration) bool
 	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".
@@ -122,9 +125,9 @@ type Checkup struct {
 
 // A Node is the inside of a *sim.Node.
 type Node interface {
-	// ReplaceSteps stops the node's container, and starts it with other steps. One that is down gets them when it
-	// is back.
-	ReplaceSteps(steps []Step)
+	// Replace stops the node's container, and starts it with the steps, the files and the settings of another. One that
+	// is down gets them when it is back.
+	Replace(next Container)
 	// RunBeside runs a step as a second process of the node's container, as docker exec does. It returns an error
 	// unless the step succeeds within the limit.
 	RunBeside(s Step, limit time.Duration) error

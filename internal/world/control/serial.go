@@ -132,12 +132,16 @@ type Serial interface {
 
 	// Targets returns the nodes of a storm that the test has not limited.
 	Targets() []api.Node
-	// Upgradable returns the nodes that some versions would give another program, in the order of a deploy.
-	// If names is not nil, it has the only nodes that count. Upgrade does so for one of them.
-	Upgradable(names, versions []string) ([]api.Node, error)
-	Upgrade(node string, versions []string)
-	// IsJob reports whether the program of a node has finished, as a migration does.
-	IsJob(node string) bool
+	// NamedDeploy returns the deploy that the test or a flag has named, or nil.
+	NamedDeploy(Release) (*serial.Deploy, error)
+	// Turns returns the steps of the world's own deploy.
+	Turns(Release) ([]Turn, error)
+	// Node returns the node of a turn, or nil if the world does not have it yet.
+	Node(name string) api.Node
+	// Avoid has the names that some nodes share with others lead to those others, until end is called.
+	Avoid(nodes []string) (end func())
+	// Interrupt has a turn's node killed and started again at some commit, counted from 1 over all turns of the world.
+	Interrupt(node string, commit int) (end func())
 	// NeedsCatalogs reports whether a sweep may want to know what the requests touch. It can tell only once it has got
 	// the catalogs of all servers that have one.
 	NeedsCatalogs() bool

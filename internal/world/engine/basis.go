@@ -77,7 +77,9 @@ func (p *program) awaitFirstWorld(o *outcome) (end func()) {
 		m.first = &firstWorld{w.real.files, w.containers.Images()}
 		key := []any{w.real.installation(), p.references.start}
 		if p.references.spec != nil {
-			key = append(key, p.references.spec.Workload)
+			listed := p.references.spec.Workload
+			listed.Deploy = nil // each case and script names its own
+			key = append(key, listed)
 		}
 		if m.open != nil {
 			m.cache = m.open(key)

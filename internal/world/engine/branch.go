@@ -232,6 +232,9 @@ func (s *serialWorld) canAdopt(own, other *plan.Scenario) bool {
 	if reflect.DeepEqual(own, other) {
 		return true
 	}
+	if s.script == nil && oldReleaseOf(s.named, nil) != oldReleaseOf(other, nil) {
+		return false
+	}
 	if s.references.suite != nil {
 		return !s.usedSteps // see suiteWorld.canAdopt for the rest
 	}
@@ -247,7 +250,7 @@ func (s *serialWorld) canFollow(other *serial.Script) bool {
 	if s.script == nil || other == nil {
 		return s.script == other
 	}
-	return other.Settle == s.script.Settle && s.allowsSetup(s.script.Setup, other.Setup)
+	return other.From == s.script.From && other.Settle == s.script.Settle && s.allowsSetup(s.script.Setup, other.Setup)
 }
 
 func (s *serialWorld) allowsSetup(own, other []int) bool {

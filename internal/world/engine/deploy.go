@@ -23,7 +23,7 @@ func (w *World) Deploy(d api.Deployment) []api.Node {
 	}
 	var nodes []api.Node
 	for _, replica := range c.Replicas(max(d.Replicas, 1)) {
-		nodes = append(nodes, w.startContainer(replica))
+		nodes = append(nodes, w.startProgram(replica))
 	}
 	deadline := w.Now().Add(container.ReadyWithin)
 	for _, deployed := range nodes {
@@ -43,6 +43,21 @@ func (w *World) Deploy(d api.Deployment) []api.Node {
 		}
 	}
 	return nodes
+}
+
+// awaitReady asks until a node is ready, and returns the last error if that takes too long.
+func (w *World) awaitReady(ask func() error) error {
+	deadline := w.Now().Add(container.ReadyWithin)
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		err := ask()
+		if err == nil {
+			return nil
+		}
+		if w.Now().After(deadline) {
+			return fmt.Errorf("it is not ready after %v: %w", container.ReadyWithin, err)
+		}
+		kernel.Sleep(pause)
+	}
 }
 
 func describeDeployment(d *api.Deployment) (c control.Container, err error) {

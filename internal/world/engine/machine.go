@@ -129,6 +129,9 @@ func (w *World) aim(c site.Call) (start, end func()) {
 	if c.Kind == site.Open && strings.HasSuffix(c.File, ".go") {
 		w.serial.readsSource = true
 	}
+	if start, end = w.interrupt(&c); start != nil || end != nil {
+		return start, end
+	}
 	if !w.injector.WatchesCalls() {
 		return nil, nil
 	}

@@ -12,7 +12,7 @@ import (
 // Main implements [api.World].
 func (w *World) Main(name, program string, args ...string) api.Node {
 	step := control.Step{Program: control.Program{Path: program}, Args: append([]string{name}, args...)}
-	return w.startContainer(control.Container{Name: name, Steps: []control.Step{step}, Endless: true})
+	return w.startProgram(control.Container{Name: name, Steps: []control.Step{step}, Endless: true})
 }
 
 // UpgradeTo implements [api.Node].
@@ -26,7 +26,7 @@ func (n *Node) UpgradeTo(program string) {
 		n.world.misused("UpgradeTo: node %s runs no program by its path; use Upgrade", n.Name())
 	}
 	steps[len(steps)-1].Program.Path = program
-	n.world.noteUpgrade(n.node, program)
+	n.world.noteUpgrade(n.node, "is upgraded to "+program)
 	c.ReplaceSteps(steps)
 }
 

@@ -164,7 +164,7 @@ func (n *Node) Resume() { n.node.Resume() }
 
 // Upgrade implements [api.Node].
 func (n *Node) Upgrade(boot api.Boot) {
-	n.world.noteUpgrade(n.node, "")
+	n.world.noteUpgrade(n.node, "is upgraded")
 	n.restartWith(boot)
 }
 

@@ -230,7 +230,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	for _, r := range w.databases.all() {
 		run.Replicated = append(run.Replicated, r.History())
 	}
-	run.Upgrades = w.upgrades
+	run.Upgrades = w.releases.notes
 	run = w.recorder.Complete(run, o.result, panicked)
 	if run.Code != nil && o.failure != nil {
 		run.Code.Missing = o.missedAtStart()

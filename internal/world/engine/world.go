@@ -67,22 +67,20 @@ type World struct {
 	over        atomic.Bool  // it has ended, and what it came to is known
 	closeIdle   func()       // see closeIdle
 
-	mu        turn.Lock   // guards what follows
-	explained explanation // the latest of a checker
-	roles     map[string]api.Role
-	versions  map[string]api.Boot
-	upgrades  []trace.Upgrade
-	// rolloutOrder has the nodes of stacks, which start side by side.
-	rolloutOrder []string
-	disks        *disk.Options // nil unless SetDisks has chosen them
-	trusted      []byte        // see control.World.Trust
-	clients      clients
-	idle         idle
-	integration  integration
-	real         realPrograms
-	progress     progress
-	accepted     acceptance
-	masking      masking
+	mu          turn.Lock   // guards what follows
+	explained   explanation // the latest of a checker
+	roles       map[string]api.Role
+	versions    map[string]api.Boot
+	releases    releases
+	disks       *disk.Options // nil unless SetDisks has chosen them
+	trusted     []byte        // see control.World.Trust
+	clients     clients
+	idle        idle
+	integration integration
+	real        realPrograms
+	progress    progress
+	accepted    acceptance
+	masking     masking
 
 	t            *testing.T // see T; nil until it is asked for
 	lines        []string   // what was logged, for a report

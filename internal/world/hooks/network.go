@@ -82,6 +82,8 @@ type Host interface {
 	Screen(f func(response []byte) (keep int, hangUp bool))
 	// HideNames says whether the name service denies the names of the host.
 	HideNames(hidden bool)
+	// Avoid says whether a name that the host has in common with others leads only to those, as long as one is up.
+	Avoid(avoided bool)
 	// IsHidden reports whether a name is that of a hidden host in the same network.
 	IsHidden(name string) bool
 	// FixAddress gives the new host an IPv4 address, which it keeps when it moves.

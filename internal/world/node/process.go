@@ -48,6 +48,12 @@ func (n *Node) Start(l Launch) {
 	n.start(trace.Start)
 }
 
+// Boot returns the main function of the node's later processes.
+func (n *Node) Boot() (boot func(context.Context) error) {
+	n.locked(func() { boot = n.launch.Boot })
+	return boot
+}
+
 // SetBoot gives the node's later processes another main function.
 func (n *Node) SetBoot(boot func(context.Context) error) { n.locked(func() { n.launch.Boot = boot }) }
 

@@ -264,9 +264,10 @@ func (r *Run) DecisiveStep(failure uint64) uint64 {
 	return step
 }
 
-// An Upgrade is the moment at which a node is stopped to get another release. The name of that may be empty.
+// An Upgrade is the moment at which a node is touched by a deploy.
 type Upgrade struct {
-	Node    string        `json:"node"`
-	At      time.Duration `json:"at"`
-	Release string        `json:"release,omitempty"`
+	Node string        `json:"node"`
+	At   time.Duration `json:"at"`
+	// Text says what happens to the node, as in "is upgraded to v2".
+	Text string `json:"text"`
 }

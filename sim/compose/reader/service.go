@@ -153,7 +153,11 @@ func (s *service) names() {
 // dockerHost is the address of the machine that runs the containers. The DNS of a world knows it as desktopHost.
 const dockerHost, desktopHost = "172.17.0.1", "host.docker.internal"
 
+// restart reads when and how the containers of the service are replaced.
 func (s *service) restart() {
+	if d := s.config.Deploy; d != nil && d.UpdateConfig != nil {
+		s.StartsFirst = d.UpdateConfig.Order == "start-first"
+	}
 	policy, limit, _ := strings.Cut(s.config.Restart, ":")
 	s.MaxRestarts, _ = strconv.Atoi(limit)
 	if d := s.config.Deploy; d != nil && d.RestartPolicy != nil {

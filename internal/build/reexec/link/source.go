@@ -1,13 +1,11 @@
 package link
 
 import (
-	"archive/tar"
 	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,7 +15,6 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
@@ -174,87 +171,6 @@ func (b Build) release(path, version string) (source, error) {
 		return err
 	})
 	return source{root: root, pattern: path, id: id}, err
-}
-
-// revision returns the source of a directory as a commit of its repository has it.
-func (b Build) revision(dir, version string) (source, error) {
-	near := dir
-	for !exists(near) { // the program may be gone
-		near = filepath.Dir(near)
-	}
-	prefix, err := subprocess.Git(near, "rev-parse", "--show-prefix")
-	if err != nil {
-		return source{}, fmt.Errorf("a version of a directory needs a git repository: %w", err)
-	}
-	rest, _ := filepath.Rel(near, dir)
-	inRepository := filepath.Join(strings.TrimSpace(string(prefix)), rest)
-	commit, err := commitOf(near, version)
-	if err != nil {
-		return source{}, err
-	}
-	top, err := cached("commit-"+commit, func(to string) error {
-		up, err := subprocess.Git(near, "rev-parse", "--show-toplevel")
-		if err != nil {
-			return err
-		}
-		archive, err := subprocess.Git(strings.TrimSpace(string(up)), "archive", "--format=tar", commit)
-		if err != nil {
-			return err
-		}
-		return unpack(archive, to)
-	})
-	if err != nil {
-		return source{}, err
-	}
-	if dir = filepath.Join(top, inRepository); !exists(dir) {
-		return source{}, fmt.Errorf("the commit %.12s has no directory %s", commit, inRepository)
-	}
-	s, err := b.inModule(dir, top, commit)
-	s.repository = near
-	return s, err
-}
-
-// commitOf returns the commit that a revision names. The tags of a nested module begin with its directory.
-func commitOf(dir, version string) (string, error) {
-	prefix, _ := subprocess.Git(cmp.Or(project.ModuleRoot(dir), dir), "rev-parse", "--show-prefix")
-	for _, name := range []string{strings.TrimSpace(string(prefix)) + version, version} {
-		out, err := subprocess.Git(dir, "rev-parse", "--verify", "--quiet", "--end-of-options", name+"^{commit}")
-		if err == nil {
-			return strings.TrimSpace(string(out)), nil
-		}
-	}
-	shallow, _ := subprocess.Git(dir, "rev-parse", "--is-shallow-repository")
-	if bytes.HasPrefix(shallow, []byte("true")) {
-		return "", fmt.Errorf("this shallow clone has no revision %s; run git fetch --unshallow --tags", version)
-	}
-	return "", fmt.Errorf("git knows no revision %s", version)
-}
-
-// unpack writes the files of a tar archive to a directory, and nowhere else.
-func unpack(archive []byte, dir string) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	for r := tar.NewReader(bytes.NewReader(archive)); err == nil; {
-		var h *tar.Header
-		switch h, err = r.Next(); {
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-		case h.Typeflag == tar.TypeDir:
-			err = root.MkdirAll(h.Name, 0o777)
-		case h.Typeflag == tar.TypeSymlink:
-			err = root.Symlink(h.Linkname, h.Name)
-		case h.Typeflag == tar.TypeReg:
-			var data []byte
-			if data, err = io.ReadAll(r); err == nil {
-				err = root.WriteFile(h.Name, data, h.FileInfo().Mode().Perm())
-			}
-		}
-	}
-	return err
 }
 
 // cached returns a directory of the cache. Fill makes its files, once.

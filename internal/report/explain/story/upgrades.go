@@ -1,7 +1,7 @@
 package story
 
 // maxUpgrades is how many a story shows.
-const maxUpgrades = 6
+const maxUpgrades = 10
 
 // upgrades returns the last ones before the failure. Nothing is known about their part in it, since no twin lacks them.
 func (t *builder) upgrades() (events []Event) {
@@ -9,11 +9,8 @@ func (t *builder) upgrades() (events []Event) {
 		if u.At > t.failed.At {
 			break
 		}
-		text, next := "is upgraded", t.EventAt(u.At)
-		if u.Release != "" {
-			text += " to " + u.Release
-		}
-		events = append(events, Event{Kind: Process, At: u.At, Node: u.Node, Text: text, First: next, Last: next})
+		next := t.EventAt(u.At)
+		events = append(events, Event{Kind: Process, At: u.At, Node: u.Node, Text: u.Text, First: next, Last: next})
 	}
 	return events[max(len(events)-maxUpgrades, 0):]
 }

@@ -53,6 +53,8 @@ type Options struct {
 	Overview string
 	// Since is a git revision, or empty. A sweep begins with the requests whose code has changed since then.
 	Since string
+	// DeployFrom is a git revision, or empty. Tests of workload.Serial check the deploy from there to the working tree.
+	DeployFrom string
 	// Cover is the file for what the worlds have covered, or "-" for the test's output.
 	Cover string
 	Reach bool // checks that are never reached fail the test
@@ -144,6 +146,8 @@ func (o *Options) Register() error {
 			"`directory`; in GitHub Actions, also add that to the job's summary, and annotate each new finding")
 	flag.StringVar(&o.Since, "sim.since", "",
 		"have workload.Serial begin with the requests and jobs whose code has changed since this git `revision`")
+	flag.StringVar(&o.DeployFrom, "sim.deployfrom", "",
+		"have workload.Serial also check the deploy from this git `revision` to the working tree")
 	flag.StringVar(&o.Cover, "sim.cover", "",
 		"write the faults injected at each call site, and the error handlers that never ran, to this `file`: as "+
 			"annotated source if the name ends in .html, as JSON for .json, and otherwise as a list; - prints the "+
@@ -236,7 +240,7 @@ func workingDirectory() string {
 var flagNames = []string{
 	"seed", "runs", "sweep", "keepgoing", "parallel", "trace", "cover", "hashes", "verify", "replay", "dir",
 	"shrinktime", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
-	"baseline", "overview", "since", "prune", "part",
+	"baseline", "overview", "since", "prune", "part", "deployfrom",
 }
 
 // flagsVariable holds flags, one a line, from `terrella test`: it can't know which of the tests that

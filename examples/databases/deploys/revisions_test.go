@@ -1,0 +1,142 @@
+package deploys
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/examples/databases/internal/need"
+)
+
+// A change to the shop in testdata has a further migration, and edits of its other files. Each edit has a file, the text
+// that it replaces, and the new text.
+type change struct {
+	name, migration string
+	edits           [][3]string
+	// want matches the output of the shop's test.
+	want string
+}
+
+var safeChanges = []change{
+	{name: "only a comment in the test", want: `no deploy is checked, since no program, file or setting has changed`,
+		edits: [][3]string{{"check/data_test.go", "func TestData", "// It has no check.\nfunc TestData"}}},
+	{name: "request and work both write more", want: `the deploy was checked in \d+ worlds`,
+		migration: `ALTER TABLE orders ADD channel text; ALTER TABLE shipments ADD carrier text`,
+		edits: [][3]string{
+			{"main.go", "status) VALUES ($1, $2, $3)", "status, channel) VALUES ($1, $2, $3, 'web')"},
+			{"main.go", "(order_id) SELECT id", "(order_id, carrier) SELECT id, 'post'"},
+		}},
+	{name: "new request", want: `POST /returns.* is not sent before the upgrade`,
+		migration: `CREATE TABLE returns (item text)`,
+		edits: [][3]string{
+			{"main.go", "\treturn http.Listen", `http.HandleFunc("POST /returns", func(w http.ResponseWriter, r *http.Request) {
+				if _, err := db.Exec(r.Context(), "INSERT INTO returns VALUES ($1)", r.FormValue("item")); err != nil {
+					w.WriteHeader(500)
+				}
+			})
+			return http.Listen`},
+			{"check/data_test.go", `"POST /orders?item=$value&price=25"`, `"POST /returns?item=$value"`},
+		}},
+	{name: "worker gets another name", want: `the deploy was checked in \d+ worlds`,
+		edits: [][3]string{{"compose.yaml", "  worker:", "  shipper:"}}},
+}
+
+var unsafeChanges = []change{
+	{name: "old replica needs a column", want: `failing request: .* while both releases run`,
+		migration: `ALTER TABLE orders RENAME item TO sku`,
+		edits:     [][3]string{{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"}}},
+	{name: "setting changes with the worker", want: `(?s)shipments lacks a row.*is upgraded to the working tree`,
+		edits: [][3]string{{"compose.yaml", "placed", "open"}, {"main.go", "'placed'", "'open'"}}},
+	{name: "numbers are lost", want: `lost effect: after the upgrade, orders has lost "25"`,
+		migration: `UPDATE orders SET price = 0`},
+	{name: "migration can't be repeated", want: `(?s)already exists.*is killed after a commit`,
+		migration: "ALTER TABLE orders ADD note text;\n-- commit\nCREATE INDEX ON orders (note)"},
+	{name: "old release can't start again", want: `(?s)after a rollback.*NoRollback`,
+		migration: `ALTER TABLE orders ADD sku text`,
+		edits: [][3]string{
+			{"compose.yaml", "replicas: 2", "replicas: 1"},
+			{"main.go", "(item, price, status) VALUES ($1,", "(item, sku, price, status) VALUES ('', $1,"},
+			{"main.go", "SELECT item", "SELECT coalesce(sku, item) AS item"},
+		}},
+}
+
+func TestDeploysFromARevision(t *testing.T) {
+	need.Postgres(t)
+	if testing.Short() {
+		t.Skip("long: builds and sweeps the shop for each change")
+	}
+	shop := newRepository(t)
+	for isSafe, changes := range [][]change{unsafeChanges, safeChanges} {
+		for _, c := range changes {
+			t.Run(c.name, func(t *testing.T) {
+				shop.apply(t, c)
+				out, err := shop.run("go", "test", "-v", "-vet=off", "./check", "-sim.deployfrom=HEAD", "-sim.dir=none")
+				if (err == nil) != (isSafe == 1) || !regexp.MustCompile(c.want).MatchString(out) {
+					t.Errorf("want %q, and the test ends with %v", c.want, err)
+				}
+				t.Log(out)
+			})
+		}
+	}
+}
+
+// A repository is the directory of one with the shop as its only commit.
+type repository string
+
+func newRepository(t *testing.T) repository {
+	r := repository(t.TempDir())
+	if err := os.CopyFS(string(r), os.DirFS("testdata/shop")); err != nil {
+		t.Fatal(err)
+	}
+	const terrella = "github.com/terrella-go/terrella"
+	source := strings.TrimSpace(repository(".").must(t, "go", "list", "-m", "-f={{.Dir}}", terrella))
+	repository("..").must(t, "cp", "go.mod", "go.sum", string(r))
+	r.must(t, "go", "mod", "edit", "-module=example.com/shop", "-replace="+terrella+"="+source)
+	r.must(t, "git", "init", "-q")
+	r.must(t, "git", "add", "-A")
+	r.must(t, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false",
+		"commit", "-qm", "The first release")
+	return r
+}
+
+// apply makes a change in the working tree, until the test ends.
+func (r repository) apply(t *testing.T, c change) {
+	t.Cleanup(func() {
+		r.must(t, "git", "checkout", "-q", ".")
+		r.must(t, "git", "clean", "-fdq")
+	})
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(string(r), name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if c.migration != "" {
+		write("migrations/2.sql", c.migration)
+	}
+	for _, edit := range c.edits {
+		text, err := os.ReadFile(filepath.Join(string(r), edit[0]))
+		if err != nil || !strings.Contains(string(text), edit[1]) {
+			t.Fatalf("%s lacks %q: %v", edit[0], edit[1], err)
+		}
+		write(edit[0], strings.Replace(string(text), edit[1], edit[2], 1))
+	}
+}
+
+func (r repository) run(command string, args ...string) (string, error) {
+	cmd := exec.Command(command, args...)
+	cmd.Dir = string(r)
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func (r repository) must(t *testing.T, command string, args ...string) string {
+	t.Helper()
+	out, err := r.run(command, args...)
+	if err != nil {
+		t.Fatalf("%s %v: %v\n%s", command, args, err, out)
+	}
+	return out
+}

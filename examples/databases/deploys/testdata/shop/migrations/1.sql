@@ -1,0 +1,8 @@
+CREATE TABLE orders (
+	id bigserial PRIMARY KEY,
+	item text NOT NULL,
+	price int NOT NULL,
+	status text NOT NULL,
+	expires timestamptz NOT NULL DEFAULT now() + '30 days'
+);
+CREATE TABLE shipments (order_id bigint PRIMARY KEY REFERENCES orders, at timestamptz NOT NULL DEFAULT now());

@@ -1,0 +1,110 @@
+package serial
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+)
+
+// This file lists the stages of a deploy at which each write is sent.
+
+// A Deploy is the upgrade that a test checks.
+type Deploy struct {
+	// From is [plan.Rollout.From].
+	From string
+	// Nodes are upgraded in this order. If there are none, LeftOut says why.
+	Nodes   []DeployedNode
+	LeftOut string
+	// Servers is how many addresses the clients have.
+	Servers int
+	// RollsBack and Interrupts say that the test allows rollbacks, and the killing of a migration.
+	RollsBack, Interrupts bool
+}
+
+// A DeployedNode is one that a deploy upgrades.
+type DeployedNode struct {
+	// Service is the same for replicas behind one name, or is "".
+	Service string
+	IsJob   bool
+}
+
+// addRollouts adds the scenarios that send a write during the deploy, alone and with each job that follows it.
+func (l *lister) addRollouts(t *trial) {
+	if l.Deploy == nil || l.Deploy.Nodes == nil || t.response.Outcome != Accepted {
+		return
+	}
+	sequences := [][]plan.Step{{l.send(t.action, plan.Afterwards)}}
+	for _, found := range t.jobs {
+		if found.isOwn {
+			sequences = append(sequences, slices.Concat(sequences[0], found.steps()))
+		}
+	}
+	for _, steps := range sequences {
+		for _, rollout := range l.Deploy.rollouts(t.settle) {
+			rollout.From = l.Deploy.From
+			listed := l.describe(results.Deploy, results.SameRows, t.setup, steps...)
+			listed.Rollout = &rollout
+			listed.Opening += rollout.String()
+			l.list = append(l.list, listed)
+		}
+	}
+}
+
+// rollouts returns the stages for a write whose work takes some time. The sweep adds each further interrupt once a
+// world has come to the one before.
+func (d *Deploy) rollouts(settle time.Duration) []plan.Rollout {
+	all := slices.Concat(d.handovers(settle, ""), d.mixedRollouts())
+	if d.RollsBack && lasting(d.Nodes) > 0 {
+		all = append(all, plan.Rollout{Rollback: plan.AfterWork}, plan.Rollout{Rollback: plan.BeforeRequest})
+		all = append(all, d.handovers(settle, plan.AfterResponse)...)
+	}
+	if d.Interrupts {
+		all = append(all, plan.Rollout{Interrupt: 1})
+	}
+	return all
+}
+
+// handovers returns the stages at which one release accepts the request, and leaves its work to the other.
+func (d *Deploy) handovers(settle time.Duration, rollback plan.Rollback) (all []plan.Rollout) {
+	for stopped := range max(lasting(d.Nodes), 1) {
+		all = append(all, plan.Rollout{Stopped: stopped, Rollback: rollback})
+	}
+	// A worker in the server's own process may get to the work while that shuts down, unless it has just had a round.
+	const moments = 8
+	for i := 1; i < moments && settle > settleTimes[0]; i++ {
+		all = append(all, plan.Rollout{Delay: plan.Duration(settle / moments * time.Duration(i)), Rollback: rollback})
+	}
+	return all
+}
+
+// mixedRollouts returns the stages at which some nodes have the new release, and others the old one.
+func (d *Deploy) mixedRollouts() (all []plan.Rollout) {
+	for upgraded := 1; upgraded < len(d.Nodes) && lasting(d.Nodes[upgraded:]) > 0; upgraded++ {
+		workers, senders := []plan.Release{plan.OldRelease}, []plan.Rollout{{}}
+		if lasting(d.Nodes[:upgraded]) > 0 {
+			workers = append(workers, plan.NewRelease)
+			if service := d.Nodes[upgraded].Service; d.Servers > 1 {
+				senders = append(senders, plan.Rollout{Client: 1})
+			} else if service != "" && service == d.Nodes[upgraded-1].Service {
+				senders = []plan.Rollout{{Server: plan.OldRelease}, {Server: plan.NewRelease}}
+			}
+		}
+		for _, r := range senders {
+			for _, r.Worker = range workers {
+				r.Upgraded = upgraded
+				all = append(all, r)
+			}
+		}
+	}
+	return all
+}
+
+// lasting counts the nodes that are no jobs.
+func lasting(nodes []DeployedNode) int {
+	return len(slices.DeleteFunc(slices.Clone(nodes), func(n DeployedNode) bool { return n.IsJob }))
+}
+
+// MustWork reports whether all nodes are up at a stage, and have not been so in any reference.
+func MustWork(r *plan.Rollout) bool { return r.IsMixed() || r.Rollback == plan.BeforeRequest }
