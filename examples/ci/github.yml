@@ -70,11 +70,13 @@ jobs:
           path: ~/.cache/terrella/sweeps
           key: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-
-      # A sweep begins with the requests whose code has changed. Each new finding gets an annotation at its line.
+      # A sweep begins with the requests whose code has changed, and checks the deploy from the branch that the pull request
+      # goes into. Each new finding gets an annotation at its line.
       - name: Test
         run: |
           cd "$MODULE"
-          TERRELLA_SINCE=HEAD^1 TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
+          export TERRELLA_SINCE=HEAD^1 TERRELLA_DEPLOYFROM=HEAD^1
+          TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
       - uses: actions/cache/save@v6
         if: always()
         with:

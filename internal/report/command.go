@@ -50,6 +50,9 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 	if !o.Prune && o.SweepOnly && file == "" {
 		command += " -sim.prune=false"
 	}
+	if file == "" {
+		command += deployFlag()
+	}
 	if o.Mutate != "" {
 		command += " -sim.mutate=" + shell.Quote(o.Mutate)
 	}

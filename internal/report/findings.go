@@ -1,11 +1,13 @@
 package report
 
 import (
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -114,7 +116,17 @@ func (l List) ignoreEntries() (entries []string) {
 }
 
 // UpdateCommand returns the command that writes the baseline of a test.
-func UpdateCommand(test string) string { return TestCommand(test, "-timeout=0 -sim.baseline=update") }
+func UpdateCommand(test string) string {
+	return TestCommand(test, "-timeout=0 -sim.baseline=update"+deployFlag())
+}
+
+// deployFlag repeats -sim.deployfrom, without which a run lacks the worlds of the deploy.
+func deployFlag() string {
+	if f := flag.Lookup("sim.deployfrom"); f != nil && f.Value.String() != "" {
+		return " -sim.deployfrom=" + shell.Quote(f.Value.String())
+	}
+	return ""
+}
 
 // An Update says what has become of a baseline.
 type Update struct {

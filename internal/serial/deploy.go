@@ -1,9 +1,7 @@
 package serial
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -30,6 +28,10 @@ func (s *Spec) resolveRollout(sc *Scenario) {
 	case s.missing != nil:
 	case inOld.SetupError != "":
 		sc.NotDeployed = name + " is not sent during the deploy, since the old release can't prepare its data"
+	case sc.IsRelay() && inOld.Responses[1].Outcome != Accepted:
+		sc.NotDeployed = s.Actions[sc.Steps[1].Action].Name + " is not sent to the old release, which does not accept it"
+	case sc.IsRelay():
+		s.need(deployed(sc, UpgradeFirst))
 	case isNew && sc.Rollout.IsServedByOld():
 		sc.NotDeployed = name + " is not sent before the upgrade, since the old release does not accept it"
 	case isNew:
@@ -66,10 +68,14 @@ func deployedIdly(sc *Scenario) Script {
 	return script
 }
 
-// modelOfDeploy returns the model by which the references of a rollout agree.
+// scriptsOfDeploy returns the variations that show what differs by chance in the references of a rollout.
+func (s *Spec) scriptsOfDeploy(sc *Scenario) [][]Script {
+	inOld, inNew := deployed(sc, UpgradeLast), deployed(sc, UpgradeFirst)
+	return withScripts(s.profiled.scripts, inOld.variations(2), inNew.variations(2))
+}
+
 func (s *Spec) modelOfDeploy(sc *Scenario, at Stage) *compare.Model {
-	inOld, inNew, idle := deployed(sc, UpgradeLast), deployed(sc, UpgradeFirst), deployedIdly(sc)
-	return s.learn(withScripts(s.profiled.scripts, inOld.variations(2), inNew.variations(2), idle.variations(2)), at)
+	return s.learn(s.scriptsOfDeploy(sc), at)
 }
 
 // owesOldEffect reports whether the old release is sure to serve the request of a rollout, and writes to a table for it
@@ -159,26 +165,16 @@ func (s *Spec) deployFindings(h History) []Finding {
 	if s.missing != nil {
 		return nil
 	}
-	findings := s.failuresOfRelease(sc, inOld, inNew)
-	if h.Faults == 0 {
-		findings = slices.Concat(findings, s.failuresMeanwhile(h, inOld, inNew), s.gapsMeanwhile(h, inOld, inNew))
-	}
-	return append(findings, s.lossesOfMigration(sc)...)
+	return append(s.failuresOfRelease(sc, inOld, inNew), s.lossesOfMigration(sc)...)
 }
 
 func failureOfDeploy(name, with, result string) Finding {
-	f := Finding{
+	return Finding{
 		Kind: results.FailingRequest, Signature: []string{name, with}, Headline: name + " gets " + result,
 		Anomalies:    []plan.Anomaly{{Kind: results.FailingRequest, Request: name, With: with}},
 		OfReferences: with == plan.WithRelease,
 	}
-	if with == plan.WithRollback {
-		f.Remark = adviceOnRollbacks
-	}
-	return f
 }
-
-const adviceOnRollbacks = "If you never roll back, add to workload.Serial: NoRollback: true"
 
 // failuresOfRelease returns a finding for each request that works with the old release, and fails with the new one.
 func (s *Spec) failuresOfRelease(sc *Scenario, inOld, inNew *Reference) (findings []Finding) {
@@ -192,81 +188,6 @@ func (s *Spec) failuresOfRelease(sc *Scenario, inOld, inNew *Reference) (finding
 		if status, fails := statusOf(inNew.Changes[AfterSteps], d.Name); fails && !failsInOld {
 			findings = append(findings, failureOfDeploy(d.Name, plan.WithRelease, "the status "+status+when))
 		}
-	}
-	return findings
-}
-
-// meanwhile completes a headline about the time in which the old release has met the new schema.
-func meanwhile(r *plan.Rollout) string {
-	if r.Rollback != "" {
-		return " after a rollback"
-	}
-	return fmt.Sprintf(" while both releases run, after the upgrade of %d of the nodes", r.Upgraded)
-}
-
-// failuresMeanwhile returns a finding for each request that works with either release alone, and has failed in the
-// middle of the deploy or after its rollback.
-func (s *Spec) failuresMeanwhile(h History, inOld, inNew *Reference) (findings []Finding) {
-	stage := h.Scenario.Rollout
-	add := func(name, result string) {
-		result += meanwhile(stage) + ", although it works with either release alone"
-		findings = append(findings, failureOfDeploy(name, stage.With(), result))
-	}
-	calls := slices.DeleteFunc(slices.Clone(h.Calls), func(c Call) bool { return c.Use == Final })
-	last := calls[len(calls)-1]
-	isRepeatRefused := len(calls) > 1 && (last.Outcome == Refused || last.Outcome == Conflict)
-	worksAlone := inOld.Responses[0].Outcome == Accepted && inNew.Responses[0].Outcome == Accepted
-	if MustWork(stage) && worksAlone && last.Outcome != Accepted && !isRepeatRefused {
-		add(s.Actions[last.Action].Name, last.describe())
-	}
-	for _, d := range inOld.BeforeUpgrade.Only(state.Read) {
-		_, failsInOld := statusOf(inOld.BeforeUpgrade, d.Name)
-		_, failsInNew := statusOf(inNew.Changes[AfterSteps], d.Name)
-		for _, r := range h.Meanwhile {
-			status, _ := statusOf(r.Changes, d.Name)
-			if isError := status == "0" || strings.HasPrefix(status, "5"); isError && !failsInOld && !failsInNew {
-				add(d.Name, "the status "+status)
-				break
-			}
-		}
-	}
-	return findings
-}
-
-// gapsMeanwhile returns a finding if a GET request has lacked a value that either release alone returns. While both
-// releases run, work may rightly wait for the end of the deploy.
-func (s *Spec) gapsMeanwhile(h History, inOld, inNew *Reference) (findings []Finding) {
-	sc := h.Scenario
-	isAccepted := func(c Call) bool { return c.Use == Main && c.Outcome == Accepted }
-	if !slices.ContainsFunc(h.Calls, isAccepted) {
-		return nil
-	}
-	name := s.Actions[sc.Steps[0].Action].Name
-	for _, d := range s.withoutIgnored(inOld.BeforeUpgrade.Only(state.Read)) {
-		isLacking := func(word string) bool {
-			lacks := func(r Reading) bool {
-				result := resultOf(r.Changes, d.Name)
-				status, _ := statusOf(result, d.Name)
-				return result != nil && status != "0" && !strings.HasPrefix(status, "5") && !holds(result, word)
-			}
-			isUsual := holds(state.Changes{d}, word) && holds(resultOf(inNew.Changes[AfterSteps], d.Name), word)
-			return isUsual && slices.ContainsFunc(h.Meanwhile, lacks)
-		}
-		sent := s.wordsSent(sc, inOld)
-		i := slices.IndexFunc(sent, isLacking)
-		if i < 0 || sc.Rollout.IsMixed() && s.laterWork(sc) != nil {
-			continue
-		}
-		anomaly := plan.Anomaly{Kind: results.StaleRead, Request: name, With: sc.Rollout.With()}
-		f := Finding{
-			Kind: results.StaleRead, Signature: []string{name, d.Name, anomaly.With},
-			Headline:  fmt.Sprintf("%s lacks %q%s, although %s has stored that", d.Name, sent[i], meanwhile(sc.Rollout), name),
-			Anomalies: []plan.Anomaly{anomaly.Adding(differencesOf(d.Name, nil, true)...)},
-		}
-		if sc.Rollout.Rollback != "" {
-			f.Remark = adviceOnRollbacks
-		}
-		findings = append(findings, f)
 	}
 	return findings
 }

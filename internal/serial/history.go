@@ -31,8 +31,6 @@ type History struct {
 	LostLogin bool
 	// Results has the results of the GET requests at the very end, if a verdict has asked for them.
 	Results state.Changes
-	// Meanwhile has the results of the GET requests while two releases ran, or after a rollback.
-	Meanwhile []Reading `json:",omitempty"`
 	// Retry is nil unless a client has sent its failed request again in the very end.
 	Retry *Retry
 }

@@ -38,6 +38,9 @@ const thoroughVariations = 3
 func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 	j := &judge{Spec: s, profile: s.profiled, history: h, stage: at, effort: e}
 	scripts := j.profile.scripts
+	if h.Scenario.Rollout != nil {
+		scripts = s.scriptsOfDeploy(h.Scenario)
+	}
 	if Skipped(h.Scenario.Steps) > 0 { // jobs may write rows without any request
 		scripts = withScripts(scripts, idleScript(h.Scenario).variations(2))
 	}

@@ -125,9 +125,12 @@ func (s *Spec) withoutIgnored(reading state.Changes) state.Changes {
 	return slices.DeleteFunc(slices.Clone(reading), func(d *state.Delta) bool { return s.options.Ignore.Covers(d.Name) })
 }
 
-// wordsSent returns the words of a rollout's request, given a reference that was upgraded after it.
-func (s *Spec) wordsSent(sc *Scenario, inOld *Reference) []string {
-	return append(wordsOf(inOld.Sent), sc.Steps[0].Value(len(s.Actions)))
+// wordsSent returns the words of a rollout's requests, given a reference that was upgraded after them.
+func (s *Spec) wordsSent(sc *Scenario, inOld *Reference) (words []string) {
+	for i, input := range inputsOf(sc.Steps) {
+		words = append(append(words, wordsOf(inOld.Sent[i])...), input.Value(len(s.Actions)))
+	}
+	return words
 }
 
 // holds reports whether a word is in some row that was inserted or updated.

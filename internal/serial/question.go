@@ -27,16 +27,18 @@ type Question struct {
 type Topic int
 
 const (
-	Agreement      Topic = iota // [Spec.Agrees]
-	Rightness                   // [Spec.IsRight]
-	MoreResults                 // [Spec.HasMoreResults]
-	UsualOutcome                // [Spec.FinalOutcome]
-	Judgement                   // [Spec.Judge]
-	BurstJudgement              // [Spec.JudgeBurst]
-	BlockedCall                 // [Spec.Blocked]
-	Likeness                    // [Spec.Likeness]
-	Interpretation              // [Scenario.Interpret]
-	Suspicion                   // [Suspects.Remaining], of all workers
+	Agreement        Topic = iota // [Spec.Agrees]
+	Rightness                     // [Spec.IsRight]
+	MoreResults                   // [Spec.HasMoreResults]
+	UsualOutcome                  // [Spec.FinalOutcome]
+	Judgement                     // [Spec.Judge]
+	BurstJudgement                // [Spec.JudgeBurst]
+	BlockedCall                   // [Spec.Blocked]
+	Likeness                      // [Spec.Likeness]
+	Interpretation                // [Scenario.Interpret]
+	Suspicion                     // [Suspects.Remaining], of all workers
+	InterimJudgement              // [Spec.JudgeMeanwhile]
+	RelayJudgement                // [Spec.JudgeRelay]
 )
 
 // Answer answers a question of a world with some scenario.
@@ -56,6 +58,10 @@ func (s *Spec) Answer(sc *Scenario, q Question) (answer any, missing []Script) {
 		return s.Judge(h)
 	case BurstJudgement:
 		return s.JudgeBurst(h)
+	case InterimJudgement:
+		return s.JudgeMeanwhile(h, q.Reading)
+	case RelayJudgement:
+		return s.JudgeRelay(h, q.Reading)
 	case BlockedCall:
 		return s.Blocked(h)
 	case Likeness:

@@ -43,13 +43,31 @@ func (l *lister) addRollouts(t *trial) {
 	}
 	for _, steps := range sequences {
 		for _, rollout := range l.Deploy.rollouts(t.settle) {
-			rollout.From = l.Deploy.From
-			listed := l.describe(results.Deploy, results.SameRows, t.setup, steps...)
-			listed.Rollout = &rollout
-			listed.Opening += rollout.String()
-			l.list = append(l.list, listed)
+			l.addRollout(rollout, t.setup, steps...)
 		}
 	}
+	if rollout, ok := l.Deploy.relay(); ok && t.setup != nil {
+		last := len(t.setup) - 1
+		l.addRollout(rollout, t.setup[:last], l.send(t.setup[last], plan.Afterwards), sequences[0][0])
+	}
+}
+
+func (l *lister) addRollout(rollout plan.Rollout, setup []int, steps ...plan.Step) {
+	rollout.From = l.Deploy.From
+	listed := l.describe(results.Deploy, results.SameRows, setup, steps...)
+	listed.Rollout = &rollout
+	listed.Opening += rollout.String()
+	l.list = append(l.list, listed)
+}
+
+// relay returns a stage at which the old release can get a request after the new one, if there is any.
+func (d *Deploy) relay() (plan.Rollout, bool) {
+	for _, r := range d.mixedRollouts() {
+		if r.Server == plan.OldRelease || r.Client > 0 {
+			return r, true
+		}
+	}
+	return plan.Rollout{Rollback: plan.BeforeRequest}, d.RollsBack && lasting(d.Nodes) > 0
 }
 
 // rollouts returns the stages for a write whose work takes some time. The sweep adds each further interrupt once a
@@ -105,6 +123,3 @@ func (d *Deploy) mixedRollouts() (all []plan.Rollout) {
 func lasting(nodes []DeployedNode) int {
 	return len(slices.DeleteFunc(slices.Clone(nodes), func(n DeployedNode) bool { return n.IsJob }))
 }
-
-// MustWork reports whether all nodes are up at a stage, and have not been so in any reference.
-func MustWork(r *plan.Rollout) bool { return r.IsMixed() || r.Rollback == plan.BeforeRequest }

@@ -94,7 +94,9 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			}
 			return sc
 		}
-		s.chooseFinals(p, sc)
+		if !sc.IsRelay() {
+			s.chooseFinals(p, sc)
+		}
 		if sc.Rollout == nil { // the new release has other sites
 			s.findWorkers(p, sc)
 		} else if s.resolveRollout(sc); sc.upgrades == nil {
@@ -135,6 +137,9 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 		}
 		sc.Steps = append(sc.Steps, Step{Input: input, Start: step.Start, Copies: step.Copies})
 		sc.Stored = sc.Stored || p.changes(input.Action, func(d *state.Delta) bool { return d.Origin == state.Stored })
+	}
+	if sc.IsRelay() { // its second write uses the response to its first
+		sc.Setup = slices.DeleteFunc(slices.Clone(sc.Setup), func(action int) bool { return action == sc.Steps[0].Action })
 	}
 	sc.Job, sc.Period = s.jobOf(p, sc)
 	return sc
@@ -180,7 +185,7 @@ func usualHistory(sc *Scenario) History {
 			continue
 		}
 		call := Call{Input: step.Input, Step: i}
-		if step.Start != plan.Retry && step.Start != plan.Afterwards {
+		if step.Start != plan.Retry && step.Start != plan.Afterwards || sc.Rollout != nil {
 			for k := range h.Calls {
 				h.Calls[k].Outcome = Accepted
 			}

@@ -27,8 +27,9 @@ type Stack struct {
 	options *options
 	project *project
 	choice  *choice
-	running []*running // each after those that it depends on
-	sides   []*running // the stand-ins for side services
+	running []*running  // each after those that it depends on
+	sides   []*running  // the stand-ins for side services
+	retired []*sim.Node // those that an upgrade has stopped for good
 	mail    mailbox
 	up      chan struct{} // closed when Up returns
 	// isForDeploy says that workload.Serial deploys it. isRetargeted says that the test has upgraded it to a revision.
@@ -379,7 +380,7 @@ func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
 	for _, r := range s.named(services) {
 		nodes = append(nodes, r.nodes...)
 	}
-	return nodes
+	return slices.DeleteFunc(nodes, s.isRetired)
 }
 
 // Healthy runs each health check once, and returns the first error. A service without a check has to run, or to have
@@ -387,7 +388,7 @@ func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
 // of them. Give Healthy to [sim.World.Eventually].
 func (s *Stack) Healthy() error {
 	for _, r := range s.running {
-		for _, n := range r.nodes {
+		for _, n := range s.Nodes(r.Name) {
 			var err error
 			if s.checks(r) && !r.job {
 				err = r.checkHealth(n)

@@ -5,15 +5,16 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/build/reexec"
 	"github.com/terrella-go/terrella/internal/build/reexec/link"
 	"github.com/terrella-go/terrella/internal/stack"
+	"github.com/terrella-go/terrella/internal/stack/image"
 )
 
 // This file reads a compose file as a git revision has it. It uses the real machine.
@@ -114,7 +115,7 @@ func digestOf(s *stack.Service) func() string {
 		}
 		for _, f := range files {
 			if f.Source != "" && f.Mode.IsRegular() {
-				f.Data, _ = os.ReadFile(f.Source) // a problem of the service says if that fails
+				f.Data, _ = outside.ReadFile(f.Source, image.MaxFile) // a problem of the service says if that fails
 			}
 			fmt.Fprintf(h, "%q %v %x", f.Path, f.Mode.Type(), sha256.Sum256(f.Data))
 		}

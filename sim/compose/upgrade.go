@@ -162,9 +162,10 @@ func (s *Stack) nodeAt(p place) *sim.Node {
 func (s *Stack) fill(p place, release *Stack, verb string) error {
 	w, wanted, n := control.OfWorld(s.world), p.in(release), s.nodeAt(p)
 	if wanted == nil {
-		if n != nil && !s.staysAsStarted(s.find(p.service)) {
+		if n != nil && !s.isRetired(n) && !s.staysAsStarted(s.find(p.service)) {
 			w.NoteUpgrade(n.Name(), fmt.Sprintf("is stopped, since %v lacks it", release.options.revision))
 			control.OfNode(n).Halt(10 * time.Second)
+			s.retired = append(s.retired, n)
 		}
 		return nil
 	}
@@ -187,9 +188,10 @@ func (s *Stack) fill(p place, release *Stack, verb string) error {
 	if n != nil {
 		w.NoteUpgrade(n.Name(), text)
 		control.OfNode(n).Replace(c)
-		if release.isForDeploy && !n.Running() { // the deploy itself has stopped it
+		if (release.isForDeploy || s.isRetired(n)) && !n.Running() { // no fault has taken it down
 			n.Restart()
 		}
+		s.retired = slices.DeleteFunc(s.retired, func(other *sim.Node) bool { return other == n })
 	} else {
 		n = w.StartContainer(c)
 		w.NoteUpgrade(n.Name(), fmt.Sprintf("is added by %v", release.options.revision))
@@ -203,6 +205,8 @@ func (s *Stack) fill(p place, release *Stack, verb string) error {
 	}
 	return s.await(r, n, true)
 }
+
+func (s *Stack) isRetired(n *sim.Node) bool { return slices.Contains(s.retired, n) }
 
 // deployable implements [control.Stack].
 type deployable struct{ *Stack }

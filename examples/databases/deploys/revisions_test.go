@@ -32,7 +32,8 @@ var safeChanges = []change{
 	{name: "new request", want: `POST /returns.* is not sent before the upgrade`,
 		migration: `CREATE TABLE returns (item text)`,
 		edits: [][3]string{
-			{"main.go", "\treturn http.Listen", `http.HandleFunc("POST /returns", func(w http.ResponseWriter, r *http.Request) {
+			{"main.go", "return http.Listen", `
+			http.HandleFunc("POST /returns", func(w http.ResponseWriter, r *http.Request) {
 				if _, err := db.Exec(r.Context(), "INSERT INTO returns VALUES ($1)", r.FormValue("item")); err != nil {
 					w.WriteHeader(500)
 				}
@@ -48,13 +49,21 @@ var unsafeChanges = []change{
 	{name: "old replica needs a column", want: `failing request: .* while both releases run`,
 		migration: `ALTER TABLE orders RENAME item TO sku`,
 		edits:     [][3]string{{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"}}},
-	{name: "setting changes with the worker", want: `(?s)shipments lacks a row.*is upgraded to the working tree`,
+	{name: "setting changes with the worker", want: `(?s)is upgraded to the working tree.*shipments lacks a row`,
 		edits: [][3]string{{"compose.yaml", "placed", "open"}, {"main.go", "'placed'", "'open'"}}},
 	{name: "numbers are lost", want: `lost effect: after the upgrade, orders has lost "25"`,
 		migration: `UPDATE orders SET price = 0`},
 	{name: "migration can't be repeated", want: `(?s)already exists.*is killed after a commit`,
 		migration: "ALTER TABLE orders ADD note text;\n-- commit\nCREATE INDEX ON orders (note)"},
-	{name: "old release can't start again", want: `(?s)after a rollback.*NoRollback`,
+	{name: "old replica overwrites a new column", want: `orders lacks "gift" once the new release has served POST /orders`,
+		migration: `ALTER TABLE orders ADD note text`,
+		edits: [][3]string{
+			{"main.go", "status) VALUES ($1, $2, $3)", "status, note) VALUES ($1, $2, $3, $4)"},
+			{"main.go", `os.Getenv("NEW_STATUS")`, `os.Getenv("NEW_STATUS"), r.FormValue("note")`},
+			{"main.go", "expires FROM old", "expires, note FROM old"},
+			{"check/data_test.go", `price=25"`, `price=25&note=gift", "PUT /price?price=30"`},
+		}},
+	{name: "old release loses sight of new orders", want: `(?s)after a rollback.*NoRollback`,
 		migration: `ALTER TABLE orders ADD sku text`,
 		edits: [][3]string{
 			{"compose.yaml", "replicas: 2", "replicas: 1"},

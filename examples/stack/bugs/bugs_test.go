@@ -82,6 +82,19 @@ func TestBugsAreFoundWithoutACheck(t *testing.T) {
 	}
 }
 
+func TestRenamedFieldIsFoundWithoutACheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds two releases of the shop")
+	}
+	dir := copyOfShop(t)
+	commit(t, dir)
+	must(t, dir, "git", "apply", "bugs/renamed-field.patch")
+	out, err := run(dir, "go", "test", "-vet=off", "./data", "-sim.deployfrom=HEAD", "-sim.dir=none", "-sim.shrinktime=0")
+	if want := "POST /orders/$value during a deploy"; err == nil || !strings.Contains(out, want) {
+		t.Fatalf("want %q; the test says (%v):\n%s", want, err, out)
+	}
+}
+
 // copyOfShop returns a new repository with the shop's files.
 func copyOfShop(t *testing.T) string {
 	dir := t.TempDir()

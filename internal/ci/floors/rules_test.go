@@ -215,7 +215,7 @@ var rules = []rule{
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "api base/inputs base/installed base/outside base/project base/secrets base/source disk faults " +
 		"hooks kernel reexec reexec/link sim stackplan control docker image " +
-		"mail serial/overlap stack sim/services results worker",
+		"mail plan serial/overlap stack sim/services results worker",
 		"it starts what the reader has described"},
 	{"internal/stack/docker", "api disk hooks kernel kernel/turn net sim control image " +
 		"stack", "it speaks Docker's API, and is told what runs for an image"},
@@ -238,7 +238,7 @@ var rules = []rule{
 	{"internal/stack/image", "base/installed base/outside base/shell base/users disk hooks images machine " +
 		"machine/native/stub reexec sim control stack",
 		"it is what services and compose have in common"},
-	{"internal/world/control", "api base/users faults footprint hooks hooks/site serial serial/state trace",
+	{"internal/world/control", "api base/users faults footprint hooks hooks/site plan serial serial/state trace",
 		"the engine implements it for the packages below sim, so it knows none of them"},
 	{"internal/world/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
 	{"internal/world/node", "api base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +

@@ -12,7 +12,8 @@ import (
 )
 
 // A Rollout says how far a deploy has come when the request of a scenario is sent. The nodes are upgraded one by one.
-// All that are left follow once the request is done with.
+// All that are left follow once the request is done with. If the scenario has two requests, the stage is that of the
+// second, and the first goes to the new release just before.
 type Rollout struct {
 	// From is the commit of the old release. It is empty if the test starts that release by itself.
 	From string `json:"from,omitempty"`
@@ -70,6 +71,9 @@ func (r *Rollout) IsMixed() bool { return r != nil && r.Upgraded > 0 }
 func (r *Rollout) IsServedByOld() bool {
 	return !r.IsMixed() && (r.Rollback == "" || r.Rollback == BeforeRequest)
 }
+
+// HasAllUp reports whether the request finds all nodes running, and the old release on the new schema.
+func (r *Rollout) HasAllUp() bool { return r.IsMixed() || r.Rollback == BeforeRequest }
 
 // With returns what an [Anomaly] of the rollout has for that.
 func (r *Rollout) With() string {
@@ -129,10 +133,13 @@ var commitHash = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
 func (r *Rollout) check(s Scenario) error {
 	first := s.Steps[slices.IndexFunc(s.Steps, func(step Step) bool { return step.Start != Setup })]
 	releases := []Release{"", OldRelease, NewRelease}
+	isSkip := func(step Step) bool { return step.Skip > 0 }
 	problem := ""
 	switch {
-	case len(s.Requests()) != 1 || first.Request == "" || first.Copies > 0 || s.HasTest():
-		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one request, and then only skips")
+	case len(s.Requests()) > 2 || first.Request == "" || first.Copies > 0 || s.HasTest():
+		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one or two requests")
+	case len(s.Requests()) == 2 && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):
+		problem = "has two requests, so it needs upgraded nodes or a rollback before the request, and can skip no time"
 	case r.From != "" && !commitHash.MatchString(r.From):
 		problem = "is from no whole hash of a commit"
 	case min(r.Upgraded, r.Stopped, r.Client, r.Interrupt) < 0 || r.Client > 1:

@@ -66,7 +66,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	}
 	if script.Upgrade == serial.UpgradeLast {
 		f.outlastWork()
-		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textOf(script.Steps)
+		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textsOf(script.Steps)
 		f.upgradeAll()
 	}
 	began := r.world.Elapsed()

@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/world/api"
 	"github.com/terrella-go/terrella/internal/world/control"
-	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -141,126 +140,12 @@ func (r *run) outlastWork() {
 	time.Sleep(max(r.jobTime(), 2*r.settle))
 }
 
-// textOf returns the requests of some steps, as the test lists them.
-func (r *run) textOf(steps []serial.Step) (text string) {
+// textsOf returns the requests of some steps, as the test lists them.
+func (r *run) textsOf(steps []serial.Step) (texts []string) {
 	for _, step := range steps {
 		if !step.IsSkip() {
-			text += r.Texts[step.Action] + "\n"
+			texts = append(texts, r.Texts[step.Action])
 		}
 	}
-	return text
-}
-
-// takeRollout is takeSteps for a scenario that sends its request during the deploy. All nodes end with the new release.
-func (c *check) takeRollout() {
-	stage := c.history.Scenario.Rollout
-	c.beginDeploy()
-	c.Clients.Get() // a cache may hold what the old release has put there
-	c.inside.Mark(faults.Storming)
-	c.world.Inject(c.storm()) // a sweep gives such a world no fault, but a plan may
-	time.Sleep(lead + time.Duration(stage.Delay))
-	switch {
-	case stage.IsMixed():
-		c.sendToBothReleases(stage)
-	case stage.Rollback != "":
-		c.sendAroundRollback(stage)
-	case stage.Interrupt > 0:
-		c.sendRequest(stage)
-		c.finishWork()
-		c.interrupt = stage.Interrupt
-	default:
-		c.stop(c.running(plan.OldRelease), stage.Stopped)
-		c.sendRequest(stage)
-		c.upgradeAll()
-		c.skipToJob()
-	}
-	if c.upgraded < len(c.turns) {
-		c.upgradeAll()
-	}
-	c.world.Heal()
-	c.noteSkipped(c.history.Scenario.Steps)
-	c.inside.Mark(faults.Checking)
-}
-
-// sendToBothReleases pauses the nodes of one release for as long as the work of the request takes, if the test allows
-// pauses. It then sends the GET requests to each release, and to the first again, since they may share a cache.
-func (c *check) sendToBothReleases(stage *plan.Rollout) {
-	c.upgrade(stage.Upgraded)
-	c.sendRequest(stage)
-	paused := c.others(stage.Worker)
-	if slices.Contains(c.Storm.Without, "pause") {
-		paused = nil
-	}
-	for _, n := range paused {
-		n.Pause()
-	}
-	c.finishWork()
-	for _, n := range paused {
-		n.Resume()
-	}
-	time.Sleep(c.jobTime())
-	for i, release := range []plan.Release{plan.NewRelease, plan.OldRelease, plan.NewRelease} {
-		end := c.prefer(release)
-		c.readMeanwhile(i % usualClients)
-		end()
-	}
-}
-
-func (c *check) sendAroundRollback(stage *plan.Rollout) {
-	c.upgradeAll()
-	if stage.Rollback == plan.BeforeRequest {
-		c.rollBack()
-	}
-	nodes := c.running(plan.NewRelease)
-	slices.Reverse(nodes)
-	c.stop(nodes, stage.Stopped)
-	c.sendRequest(stage)
-	if stage.Rollback == plan.AfterResponse {
-		c.rollBack()
-	}
-	c.finishWork()
-	if stage.Rollback == plan.AfterWork {
-		c.Clients.Get() // a cache may hold what the new release has put there
-		c.rollBack()
-	}
-	c.readMeanwhile(0)
-}
-
-// stop stops so many of the last of some nodes.
-func (c *check) stop(nodes []*sim.Node, count int) {
-	for _, n := range nodes[max(len(nodes)-count, 0):] {
-		n.Stop()
-	}
-}
-
-// sendRequest sends that of the scenario. If that fails although it has to work, it tries once more, since a node may
-// only have been slow to start.
-func (c *check) sendRequest(stage *plan.Rollout) {
-	defer c.prefer(stage.Server)()
-	sc := c.history.Scenario
-	c.inside.Mark(faults.Requesting)
-	call := c.call(sc, stage.Client, sc.Steps[0].Input, 0)
-	c.history.Calls = []serial.Call{call}
-	if serial.MustWork(stage) && (call.Outcome == serial.Unknown || call.Outcome == serial.Unsent) {
-		time.Sleep(c.Duration)
-		c.history.Calls = append(c.history.Calls, c.call(sc, stage.Client, sc.Steps[0].Input, 0))
-	}
-}
-
-func (c *check) readMeanwhile(client int) {
-	results := c.track(c.results, c.GetThrough(client))
-	c.history.Meanwhile = append(c.history.Meanwhile, serial.Reading{At: time.Now(), Changes: results})
-}
-
-// finishWork waits for all work of the request, which may include a scheduled job.
-func (c *check) finishWork() {
-	c.outlastWork()
-	c.skipToJob()
-}
-
-func (c *check) skipToJob() {
-	for _, step := range c.history.Scenario.Steps[1:] {
-		c.skip(step.Skip)
-		time.Sleep(c.jobTime())
-	}
+	return texts
 }

@@ -3,7 +3,7 @@
 //
 // All worlds begin with the requests that prepare their data, and then read the start from which changes count. A
 // reference sends its requests one at a time (reference.go). Any other world takes its steps during a storm (steps.go)
-// or a deploy (rollout.go), waits until its data looks right, sends a final request, and lets hours pass (check.go).
+// or a deploy (stages.go), waits until its data looks right, sends a final request, and lets hours pass (check.go).
 package scenario
 
 import (
@@ -89,12 +89,15 @@ func Run(w *sim.World, t Test) {
 	}
 	r.mayExit = scenario.MayExit
 	c := &check{run: r, history: serial.History{Seed: w.Seed(), Scenario: scenario, Began: r.stored.Began()}}
-	if scenario.Rollout != nil {
-		c.takeRollout()
-	} else {
+	switch {
+	case scenario.IsRelay():
+		c.takeRelay()
+	case scenario.Rollout == nil:
 		c.takeSteps(delay)
+		c.judge()
+	case c.takeRollout():
+		c.judge()
 	}
-	c.judge()
 }
 
 // refuse ends a test that can't work as it is written.

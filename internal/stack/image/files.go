@@ -11,8 +11,8 @@ import (
 	"github.com/terrella-go/terrella/internal/world/hooks"
 )
 
-// maxFile is the size of the largest file of a service.
-const maxFile = 1 << 30
+// MaxFile is the size of the largest file of a service.
+const MaxFile = 1 << 30
 
 // Disk returns the files of a service, as its disks have them.
 func Disk(files []stack.File) (*hooks.Image, error) {
@@ -35,7 +35,7 @@ func Put(d *disk.Disk, f stack.File) (err error) {
 	}
 	data := f.Data
 	if f.Source != "" {
-		data, err = outside.ReadFile(f.Source, maxFile)
+		data, err = outside.ReadFile(f.Source, MaxFile)
 	}
 	if err = cmp.Or(err, d.MkdirAll(path.Dir(name), 0o755)); err != nil {
 		return err

@@ -122,7 +122,7 @@ func (o *Own) Outdated(files []stack.File) (sources []string) {
 			isReplaced := slices.ContainsFunc(o.programs, func(p control.Step) bool {
 				return p.Executable == "/"+at.Name
 			})
-			if is, _ := outside.ReadFile(f.Source, maxFile); !isReplaced && (err != nil || !bytes.Equal(was, is)) {
+			if is, _ := outside.ReadFile(f.Source, MaxFile); !isReplaced && (err != nil || !bytes.Equal(was, is)) {
 				sources = append(sources, f.Source)
 			}
 		}

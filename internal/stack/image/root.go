@@ -46,7 +46,7 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 	for i := range files {
 		f := &files[i]
 		if f.Source != "" {
-			if f.Data, err = outside.ReadFile(f.Source, maxFile); err != nil {
+			if f.Data, err = outside.ReadFile(f.Source, MaxFile); err != nil {
 				return r, err
 			}
 			if info, err := os.Stat(f.Source); err == nil { // servers refuse a key that others can read

@@ -20,6 +20,9 @@ const (
 	list   = `SELECT item, price FROM orders ORDER BY id`
 	ship   = `WITH done AS (UPDATE orders SET status = 'shipped' WHERE status = 'placed' RETURNING id)
 		INSERT INTO shipments (order_id) SELECT id FROM done`
+	// reprice writes each row anew, as some libraries do.
+	reprice = `WITH old AS (DELETE FROM orders RETURNING *)
+		INSERT INTO orders SELECT id, item, $1, status, expires FROM old`
 )
 
 func main() {
@@ -76,6 +79,11 @@ func serve(db *pgxpool.Pool) error {
 	http.HandleFunc("POST /orders", func(w http.ResponseWriter, r *http.Request) {
 		_, err := db.Exec(r.Context(), insert, r.FormValue("item"), r.FormValue("price"), os.Getenv("NEW_STATUS"))
 		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+	http.HandleFunc("PUT /price", func(w http.ResponseWriter, r *http.Request) {
+		if _, err := db.Exec(r.Context(), reprice, r.FormValue("price")); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})

@@ -5,4 +5,4 @@ CREATE TABLE orders (
 	status text NOT NULL,
 	expires timestamptz NOT NULL DEFAULT now() + '30 days'
 );
-CREATE TABLE shipments (order_id bigint PRIMARY KEY REFERENCES orders, at timestamptz NOT NULL DEFAULT now());
+CREATE TABLE shipments (order_id bigint PRIMARY KEY, at timestamptz NOT NULL DEFAULT now());

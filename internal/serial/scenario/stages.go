@@ -1,0 +1,187 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/world/faults"
+	"github.com/terrella-go/terrella/sim"
+)
+
+// This file sends the requests of a scenario at their stage of a deploy. All nodes end with the new release.
+
+// takeRollout is takeSteps for a scenario with one request. It reports whether that has reached a server, which may be
+// among the nodes that its stage has stopped.
+func (c *check) takeRollout() (isSent bool) {
+	stage := c.beginStage()
+	switch {
+	case stage.IsMixed():
+		c.sendToBothReleases(stage)
+	case stage.Rollback != "":
+		c.sendAroundRollback(stage)
+	case stage.Interrupt > 0:
+		c.sendStep(0, stage)
+		c.finishWork()
+		c.interrupt = stage.Interrupt
+	default:
+		stop(c.running(plan.OldRelease), stage.Stopped)
+		c.sendStep(0, stage)
+		c.upgradeAll()
+		c.skipToJob()
+	}
+	c.endStage()
+	return stage.Stopped == 0 || c.history.Calls[0].Outcome != serial.Unsent
+}
+
+// takeRelay sends one write to the new release and the next to the old one, and judges what they leave.
+func (c *check) takeRelay() {
+	stage := c.beginStage()
+	if stage.IsMixed() {
+		c.upgrade(stage.Upgraded)
+	} else {
+		c.upgradeAll()
+	}
+	first := *stage
+	first.Server, first.Client = plan.NewRelease, 0
+	if !c.sendStep(0, &first) {
+		c.endStage()
+		return
+	}
+	time.Sleep(c.settle)
+	if !stage.IsMixed() {
+		c.rollBack()
+	}
+	c.sendStep(1, stage)
+	time.Sleep(c.settle)
+	c.endStage()
+	c.outlastWork()
+	stored, err := c.readChanges()
+	if err != nil {
+		c.failToRecover(staleAfter, err.Error())
+		return
+	}
+	c.reportOn(serial.RelayJudgement, append(stored, c.readResults()...))
+}
+
+func (c *check) beginStage() *plan.Rollout {
+	stage := c.history.Scenario.Rollout
+	c.beginDeploy()
+	c.Clients.Get() // a cache may hold what the old release has put there
+	c.inside.Mark(faults.Storming)
+	c.world.Inject(c.storm()) // a sweep gives such a world no fault, but a plan may
+	time.Sleep(lead + time.Duration(stage.Delay))
+	return stage
+}
+
+func (c *check) endStage() {
+	if c.upgraded < len(c.turns) {
+		c.upgradeAll()
+	}
+	c.world.Heal()
+	c.noteSkipped(c.history.Scenario.Steps)
+	c.inside.Mark(faults.Checking)
+}
+
+// sendToBothReleases pauses the nodes of one release for as long as the work of the request takes, if the test allows
+// pauses. It then sends the GET requests to each release, and to the first again, since they may share a cache.
+func (c *check) sendToBothReleases(stage *plan.Rollout) {
+	c.upgrade(stage.Upgraded)
+	c.sendStep(0, stage)
+	paused := c.others(stage.Worker)
+	if slices.Contains(c.Storm.Without, "pause") {
+		paused = nil
+	}
+	for _, n := range paused {
+		n.Pause()
+	}
+	c.finishWork()
+	for _, n := range paused {
+		n.Resume()
+	}
+	time.Sleep(c.jobTime())
+	for i, release := range []plan.Release{plan.NewRelease, plan.OldRelease, plan.NewRelease} {
+		end := c.prefer(release)
+		c.readMeanwhile(i % usualClients)
+		end()
+	}
+}
+
+func (c *check) sendAroundRollback(stage *plan.Rollout) {
+	c.upgradeAll()
+	if stage.Rollback == plan.BeforeRequest {
+		c.rollBack()
+	}
+	nodes := c.running(plan.NewRelease)
+	slices.Reverse(nodes)
+	stop(nodes, stage.Stopped)
+	c.sendStep(0, stage)
+	if stage.Rollback == plan.AfterResponse {
+		c.rollBack()
+	}
+	c.finishWork()
+	if stage.Rollback == plan.AfterWork {
+		c.Clients.Get() // a cache may hold what the new release has put there
+		c.rollBack()
+	}
+	c.readMeanwhile(0)
+}
+
+// stop stops so many of the last of some nodes.
+func stop(nodes []*sim.Node, count int) {
+	for _, n := range nodes[max(len(nodes)-count, 0):] {
+		n.Stop()
+	}
+}
+
+// sendStep sends the request with some index, and reports whether it is accepted. If it fails although all nodes are
+// up, it is tried once more, since one may only have been slow to start.
+func (c *check) sendStep(i int, stage *plan.Rollout) bool {
+	defer c.prefer(stage.Server)()
+	sc := c.history.Scenario
+	send := func() serial.Outcome {
+		call := c.call(sc, stage.Client, sc.Steps[i].Input, i)
+		c.history.Calls = append(c.history.Calls, call)
+		return call.Outcome
+	}
+	if i == 0 {
+		c.inside.Mark(faults.Requesting)
+	}
+	outcome := send()
+	if stage.HasAllUp() && (outcome == serial.Unknown || outcome == serial.Unsent) {
+		time.Sleep(c.Duration)
+		outcome = send()
+	}
+	if stage.HasAllUp() && outcome != serial.Accepted {
+		c.reportOn(serial.InterimJudgement, nil)
+	}
+	return outcome == serial.Accepted
+}
+
+func (c *check) readMeanwhile(client int) {
+	if results := c.track(c.results, c.GetThrough(client)); results != nil {
+		c.reportOn(serial.InterimJudgement, results)
+	}
+}
+
+// reportOn fails the world at once if a reading is wrong, so that a report ends with what has shown that.
+func (c *check) reportOn(topic serial.Topic, changes state.Changes) {
+	q := serial.Question{Topic: topic, History: c.history, Reading: serial.Reading{Changes: changes}}
+	q.History.Faults = c.inside.Faults()
+	c.inside.Report(ask[serial.Verdict](c.run, q), "")
+}
+
+// finishWork waits for all work of the request, which may include a scheduled job.
+func (c *check) finishWork() {
+	c.outlastWork()
+	c.skipToJob()
+}
+
+func (c *check) skipToJob() {
+	for _, step := range c.history.Scenario.Steps[1:] {
+		c.skip(step.Skip)
+		time.Sleep(c.jobTime())
+	}
+}
