@@ -112,7 +112,7 @@ func (q *query) page(all []*stored) (start int, some []*stored) {
 // withMessage responds by the message with an id, if there is one.
 func (q *query) withMessage(id string, respond func(*stored) reply) reply {
 	for _, s := range q.messages {
-		if s.id() == id || id == "latest" {
+		if s.id() == id {
 			return respond(s)
 		}
 	}

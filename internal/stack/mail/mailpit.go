@@ -2,7 +2,6 @@ package mail
 
 import (
 	"encoding/json"
-	"html"
 	"net/http"
 	"net/mail"
 	"regexp"
@@ -28,21 +27,46 @@ func (q *query) askMailpit() reply {
 	case q.is("GET api/v1/search"), q.is("DELETE api/v1/search"):
 		return q.searchMailpit()
 	case q.is("GET api/v1/message/*"):
-		return q.withMessage(q.path[3], (*stored).readByMailpit)
+		return q.withMessageOrLatest(q.path[3], (*stored).readByMailpit)
 	case q.is("GET api/v1/message/*/headers"):
-		return q.withMessage(q.path[3], func(s *stored) reply { return encoded(s.header) })
+		return q.withMessageOrLatest(q.path[3], func(s *stored) reply { return encoded(s.header) })
 	case q.is("GET api/v1/message/*/raw"):
-		return q.withMessage(q.path[3], func(s *stored) reply { return text("text/plain; charset=utf-8", s.raw()) })
+		return q.withMessageOrLatest(q.path[3], func(s *stored) reply { return text(plainType, s.raw()) })
 	case q.is("GET api/v1/message/*/part/*"):
-		return q.withMessage(q.path[3], func(s *stored) reply { return s.download(q.path[5]) })
+		return q.withMessageOrLatest(q.path[3], func(s *stored) reply { return s.download(q.path[5]) })
 	case q.is("GET view/*") && strings.HasSuffix(q.path[1], ".html"):
 		id := strings.TrimSuffix(q.path[1], ".html")
-		return q.withMessage(id, func(s *stored) reply { return text("text/html; charset=utf-8", s.body("text/html")) })
+		return q.withMessageOrLatest(id, (*stored).viewHTML)
 	case q.is("GET view/*") && strings.HasSuffix(q.path[1], ".txt"):
 		id := strings.TrimSuffix(q.path[1], ".txt")
-		return q.withMessage(id, func(s *stored) reply { return text("text/plain; charset=utf-8", s.plainText()) })
+		return q.withMessageOrLatest(id, func(s *stored) reply { return text(plainType, s.plainText()) })
 	}
 	return q.unknownRoute()
+}
+
+const plainType = "text/plain; charset=utf-8"
+
+// withMessageOrLatest also takes the id "latest", which means the newest message that the parameter query finds.
+func (q *query) withMessageOrLatest(id string, respond func(*stored) reply) reply {
+	if id != "latest" {
+		return q.withMessage(id, respond)
+	}
+	found, unsupported := q.search()
+	switch {
+	case unsupported != "":
+		return reply{unsupported: unsupported}
+	case len(found) == 0:
+		return notFound
+	}
+	return respond(found[0])
+}
+
+func (s *stored) viewHTML() reply {
+	page := s.body("text/html")
+	if page == "" {
+		return reply{status: http.StatusNotFound, contentType: plainType, body: "the message has no HTML"}
+	}
+	return text("text/html; charset=utf-8", page)
 }
 
 // chosenByIDs returns the messages that the body of a query names, or all if it names none.
@@ -123,16 +147,6 @@ func (s *stored) download(partID string) reply {
 	return text(s.parts[number-1].mediaType, s.parts[number-1].content)
 }
 
-var htmlTag = regexp.MustCompile(`(?is)<(?:style|script|head)\b.*?</(?:style|script|head)>|<[^>]*>`)
-
-// plainText returns the text of a message, which is made from its HTML if it has no other.
-func (s *stored) plainText() string {
-	if body := s.body("text/plain"); body != "" {
-		return strings.ReplaceAll(strings.ReplaceAll(body, "\r\n", "\n"), "\n", "\r\n")
-	}
-	return strings.Join(strings.Fields(html.UnescapeString(htmlTag.ReplaceAllString(s.body("text/html"), " "))), " ")
-}
-
 func (s *stored) readByMailpit() reply {
 	s.isRead = true
 	date, err := s.header.Date()
@@ -161,7 +175,7 @@ func (q *query) listForMailpit(found []*stored) reply {
 	summaries := []summary{}
 	for _, s := range page {
 		_, attached := s.attachments()
-		snippet := []rune(strings.Join(strings.Fields(s.plainText()), " "))
+		snippet := []rune(s.snippet())
 		snippet = snippet[:min(len(snippet), snippetLength)]
 		summaries = append(summaries, summary{s.mailpitHead(), s.isRead, s.received, len(attached), string(snippet)})
 	}
@@ -175,24 +189,32 @@ func (q *query) listForMailpit(found []*stored) reply {
 var searchTerm = regexp.MustCompile(`([-!]?)(?:([\w-]+):)?(?:"([^"]*)"|(\S+))`)
 
 func (q *query) searchMailpit() reply {
-	terms := searchTerm.FindAllStringSubmatch(q.URL.Query().Get("query"), -1)
-	if terms == nil {
+	if strings.TrimSpace(q.URL.Query().Get("query")) == "" {
 		return reply{status: http.StatusBadRequest, contentType: "text/plain", body: "Error: no search query"}
 	}
-	found := slices.Clone(q.messages)
-	for _, term := range terms {
-		isNegated, filter, value := term[1] != "", strings.ToLower(term[2]), term[3]+term[4]
-		matches := mailpitFilter(filter, value)
-		if matches == nil {
-			return reply{unsupported: "the search for " + term[0]}
-		}
-		found = slices.DeleteFunc(found, func(s *stored) bool { return matches(s) == isNegated })
+	found, unsupported := q.search()
+	if unsupported != "" {
+		return reply{unsupported: unsupported}
 	}
 	if q.Method == http.MethodDelete {
 		deleteAll(found)
 		return text("text/plain", "ok")
 	}
 	return q.listForMailpit(found)
+}
+
+// search returns the messages that fit the parameter query, or else names a term that is not simulated.
+func (q *query) search() (found []*stored, unsupported string) {
+	found = slices.Clone(q.messages)
+	for _, term := range searchTerm.FindAllStringSubmatch(q.URL.Query().Get("query"), -1) {
+		isNegated, filter, value := term[1] != "", strings.ToLower(term[2]), term[3]+term[4]
+		matches := mailpitFilter(filter, value)
+		if matches == nil {
+			return nil, "the search for " + term[0]
+		}
+		found = slices.DeleteFunc(found, func(s *stored) bool { return matches(s) == isNegated })
+	}
+	return found, ""
 }
 
 // mailpitFilter returns the test for one term of a search, or nil if that is not simulated.
@@ -231,6 +253,6 @@ func (s *stored) searchable() map[string]string {
 	return map[string]string{
 		"from": join(h.From), "to": join(h.To...), "cc": join(h.Cc...), "bcc": join(h.Bcc...),
 		"reply-to": join(h.ReplyTo...), "addressed": addressed, "subject": h.Subject, "message-id": h.MessageID,
-		"": addressed + h.Subject + " " + strings.Join(strings.Fields(s.plainText()), " "),
+		"": addressed + h.Subject + " " + s.searchText(),
 	}
 }
