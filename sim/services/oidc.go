@@ -8,7 +8,9 @@ import (
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 
-// A LoginProvider plays an OpenID Connect provider. Any request that is no part of that protocol goes to its [FakeAPI].
+// A LoginProvider plays an OpenID Connect provider. A request that is no part of that protocol gets the status 404,
+// unless a [Response] or a [Handler] takes it. Only a write with a bearer token, as to the provider's API for managing
+// users, is accepted by its [FakeAPI].
 type LoginProvider struct {
 	*FakeAPI
 	login *provider.Login

@@ -96,6 +96,10 @@ type APIUsage struct {
 	UndeclaredUpdates []string
 	// EmptyResponses are the routes for which it has had neither a sample nor a handler.
 	EmptyResponses []string
+	// EmptyReads are the routes among these whose requests only read, so that their responses are all that matters.
+	EmptyReads []string
+	// NotFound are the routes that a login provider has refused because it does not know them.
+	NotFound []string
 	// LoginURL is one that only a login provider would serve, or "".
 	LoginURL string
 }

@@ -117,8 +117,7 @@ func (a *API) Usage() (usage control.APIUsage) {
 	fates := fatesOf(a.effects())
 	for _, c := range a.accepted() {
 		usage.IsCalled = true
-		endpoint := c.LoginEndpoint()
-		if endpoint == Discovery || usage.LoginURL == "" && (endpoint == Keys || endpoint == Authorization) {
+		if c.LoginEndpoint() == Discovery || usage.LoginURL == "" && c.revealsLoginProvider() {
 			usage.LoginURL = c.url()
 		}
 		if c.assumed {
@@ -131,12 +130,31 @@ func (a *API) Usage() (usage control.APIUsage) {
 		if c.update == undeclared {
 			usage.UndeclaredUpdates = appendNew(usage.UndeclaredUpdates, c.table)
 		}
+	}
+	a.addUnknownRoutes(&usage)
+	return usage
+}
+
+// addUnknownRoutes adds the routes for which the API has had neither a sample nor a handler.
+func (a *API) addUnknownRoutes(usage *control.APIUsage) {
+	var calls []*Call
+	a.locked(func() { calls = slices.Clone(a.journal) })
+	for _, c := range calls {
+		if c.login != nil {
+			continue
+		}
 		route := c.request.Method + " " + generalPath(c.request.URL.Path)
-		if c.login == nil && a.sampleFor(c) == emptySample {
+		switch a.sampleFor(c) {
+		case notFoundSample:
+			usage.IsCalled = true
+			usage.NotFound = appendNew(usage.NotFound, route)
+		case emptySample:
 			usage.EmptyResponses = appendNew(usage.EmptyResponses, route)
+			if c.onlyReads {
+				usage.EmptyReads = appendNew(usage.EmptyReads, route)
+			}
 		}
 	}
-	return usage
 }
 
 func appendNew(list []string, text string) []string {

@@ -23,6 +23,13 @@ type Sample struct {
 
 var (
 	emptySample = &Sample{Status: http.StatusOK, Body: "{}"}
+	// notFoundSample is for a path that a login provider does not know. With an empty success, a program would go on
+	// without its keys or its user.
+	notFoundSample = &Sample{
+		Status: http.StatusNotFound,
+		Body: `{"error": "not_found", "error_description": ` +
+			`"Terrella's login provider does not know this path; give it a sample by services.Response"}`,
+	}
 	// tokenSample is a successful response of OAuth (RFC 6749, section 5.1).
 	tokenSample = &Sample{
 		Status: http.StatusOK, Body: `{"access_token": "sample-token", "token_type": "Bearer", "expires_in": 3600}`,
@@ -45,6 +52,8 @@ func (a *API) sampleFor(c *Call) (s *Sample) {
 		s = a.explicitSample(c)
 		switch {
 		case s != nil || a.Handler != nil:
+		case a.Login != nil && !c.managesProvider():
+			s = notFoundSample
 		case c.asksForToken():
 			s = tokenSample
 		default:

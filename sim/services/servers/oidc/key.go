@@ -1,8 +1,12 @@
 package main
 
 import (
+	"crypto/rand"
 	"crypto/rsa"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"math/big"
+	"time"
 
 	"github.com/go-jose/go-jose/v4"
 )
@@ -39,6 +43,22 @@ func newSigningKey() signingKey {
 func (signingKey) ID() string                                  { return "terrella" }
 func (signingKey) SignatureAlgorithm() jose.SignatureAlgorithm { return jose.RS256 }
 func (k signingKey) Key() any                                  { return k.private }
+
+// certificate returns a self-signed certificate for the key, which is valid on any date that a world may have.
+func (k signingKey) certificate() (*x509.Certificate, error) {
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(1),
+		Subject:      pkix.Name{CommonName: k.ID()},
+		NotBefore:    time.Unix(0, 0),
+		NotAfter:     time.Date(9999, time.December, 31, 0, 0, 0, 0, time.UTC),
+		KeyUsage:     x509.KeyUsageDigitalSignature,
+	}
+	encoded, err := x509.CreateCertificate(rand.Reader, template, template, k.private.Public(), k.private)
+	if err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificate(encoded)
+}
 
 // A publicKey is an op.Key.
 type publicKey struct{ signingKey }

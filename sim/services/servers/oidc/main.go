@@ -7,13 +7,16 @@ package main
 
 import (
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"flag"
 	"log"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync"
 
 	"github.com/zitadel/oidc/v3/pkg/op"
 )
@@ -23,6 +26,8 @@ const (
 	address      = "127.0.0.1:8080"
 	claimsHeader = "Terrella-Claims"
 	signingPath  = "/terrella/sign"
+	// certificatesPath has the keys in Google's older form.
+	certificatesPath = "/certificates"
 )
 
 func main() {
@@ -40,10 +45,13 @@ type server struct {
 	issuer   string
 	storage  *storage
 	provider http.Handler
+	// certificate makes one for the key when it is first needed.
+	certificate func() (*x509.Certificate, error)
 }
 
 func newServer(issuer string) (*server, error) {
 	s := &server{issuer: issuer, storage: newStorage()}
+	s.certificate = sync.OnceValues(s.storage.key.certificate)
 	config := &op.Config{
 		CodeMethodS256: true, AuthMethodPost: true, GrantTypeRefreshToken: true, DefaultLogoutRedirectURI: issuer,
 	}
@@ -70,6 +78,16 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Write([]byte(token))
 	case "/authorize":
 		s.authorize(w, r)
+	case "/jwks":
+		s.serveKeys(w)
+	case certificatesPath:
+		s.serveCertificates(w)
+	case "/oauth/token":
+		s.grantTokens(w, r)
+	case "/oauth/introspect":
+		s.introspect(w, r)
+	case "/end_session":
+		s.logOut(w, r)
 	default:
 		s.provider.ServeHTTP(w, r)
 	}
@@ -87,11 +105,13 @@ func (s *server) authorize(w http.ResponseWriter, r *http.Request) {
 		s.provider.ServeHTTP(w, next)
 		return
 	}
-	for name, values := range first.Header() {
-		w.Header()[name] = values
-	}
-	w.WriteHeader(first.Code)
-	w.Write(first.Body.Bytes())
+	passOn(w, first)
+}
+
+func passOn(w http.ResponseWriter, response *httptest.ResponseRecorder) {
+	maps.Copy(w.Header(), response.Header())
+	w.WriteHeader(response.Code)
+	w.Write(response.Body.Bytes())
 }
 
 // A visit is what the storage needs to know of the present request.
