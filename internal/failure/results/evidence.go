@@ -26,6 +26,7 @@ type Evidence struct {
 	Requests       Requests
 	Actions, Kinds Actions
 	Services       ServiceCounts
+	Fakes          Fakes
 	// Checks are the calls of package prop, in the order of their names.
 	Checks Checks
 }
@@ -63,6 +64,7 @@ func (e *Evidence) Add(o *Outcome) {
 		e.Kinds.Add(a)
 	}
 	e.Services.Add(o)
+	e.Fakes.Add(o.Fakes)
 	e.Checks.Add(o.Checks)
 }
 

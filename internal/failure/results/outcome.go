@@ -59,12 +59,14 @@ type Outcome struct {
 	Kinds Actions `json:"kinds,omitempty"`
 	// Services are the parts of the world's stack, if its test's function has returned.
 	Services []Service `json:"services,omitempty"`
+	// Fakes say what programs have asked of the world's outside services.
+	Fakes Fakes `json:"fakes,omitempty"`
 	// Accepted are the kinds of failures that the world accepts. Halted says that one has ended it.
 	Accepted []Accepted `json:"accepted,omitempty"`
 	Halted   bool       `json:"halted,omitempty"`
 	// Waived has the values of the failures that the world has gone past, by the keys of their waivers.
 	Waived map[uint64]Values `json:"waived,omitempty"`
-	// Excused are the exits that faults of disks have explained.
+	// Excused are the exits that a faulty disk or a server that was not up has explained.
 	Excused Excused `json:"excused,omitempty"`
 	// Faults counts the injected faults by their kinds.
 	Faults map[string]int `json:"faults,omitempty"`

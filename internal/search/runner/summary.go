@@ -87,4 +87,7 @@ func (s *testSearch) reportGaps() {
 	if sum.Undecided > 0 {
 		s.Warn(sum.DescribeUndecided())
 	}
+	for _, warning := range sum.Fakes.Warnings(sum.Worlds) {
+		s.Warn(warning)
+	}
 }

@@ -64,6 +64,7 @@ func (o *outcome) report() *pool.Outcome {
 			Requests:     w.progress.requests,
 			Kinds:        w.progress.masked(w.progress.kinds.outcomes),
 			Services:     w.progress.services,
+			Fakes:        w.fakes(),
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
 			Waived:       w.accepted.wentPast,

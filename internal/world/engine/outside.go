@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/internal/world/hooks"
@@ -121,6 +122,25 @@ func (w *World) unknownHosts() (hosts []string) {
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(hosts)))
+}
+
+// fakes returns what programs have asked of the outside services. The world has ended.
+func (w *World) fakes() (all results.Fakes) {
+	for _, n := range w.nodes.Servers() {
+		storage := w.stores.storageOf(n)
+		if !storage.Outside {
+			continue
+		}
+		fake := results.Fake{Name: n.Name, Called: hooks.OfHost(n.Host).Ports().Used}
+		if storage.API != nil {
+			usage := storage.API.Usage()
+			fake.Called = fake.Called || usage.IsCalled
+			fake.EmptyReads = usage.EmptyReads
+			fake.NotFound = usage.NotFound
+		}
+		all = append(all, fake)
+	}
+	return all
 }
 
 // leaveOutsideHosts tells terrella init which fakes a test needs. The world has ended.
