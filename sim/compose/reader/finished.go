@@ -46,9 +46,7 @@ func finishedIn(context string) func(string, *tree.Node, bool) *tree.Program {
 // one that go build gives that name, or the only one if the image runs the binary.
 func (r *repository) programNamed(name string, runs bool) *tree.Program {
 	mains := slices.DeleteFunc(slices.Clone(r.mains), func(dir string) bool {
-		// A package such as shop/cmd has no name of its own.
-		own := strings.TrimSuffix(importPath(filepath.Join(r.root, dir)), "/cmd")
-		return path.Base(majorVersion.ReplaceAllString(own, "")) != path.Base(name)
+		return programName(filepath.Join(r.root, dir)) != path.Base(name)
 	})
 	if len(mains) == 0 && runs {
 		mains = r.mains
@@ -70,4 +68,30 @@ func importPath(at string) string {
 		return filepath.Base(at)
 	}
 	return string(m[1]) + filepath.ToSlash(strings.TrimPrefix(at, root))
+}
+
+// unbuiltAs returns image.Build.Unbuilt for a Dockerfile that should build the main package in dir, or nil if dir is
+// "". The program is the file that the image runs, or that has the package's name.
+func (r *repository) unbuiltAs(dir string) func(string, bool) *tree.Program {
+	if dir == "" {
+		return nil
+	}
+	return func(name string, runs bool) *tree.Program {
+		isNamedAfter := func(main string) bool { return plain(path.Base(name)) == plain(programName(main)) }
+		switch {
+		case isNamedAfter(dir):
+		case !runs, path.Ext(name) == ".sh":
+			return nil
+		case slices.ContainsFunc(r.mains, func(main string) bool { return isNamedAfter(filepath.Join(r.root, main)) }):
+			return nil // it is the Dockerfile of another program
+		}
+		return &tree.Program{Path: dir, Note: fmt.Sprintf(
+			"the Dockerfile builds %s in a way that can't be followed, and it is taken to be the program %s",
+			name, importPath(dir))}
+	}
+}
+
+// programName returns the name that go build gives the program in dir. A package such as shop/cmd has none of its own.
+func programName(dir string) string {
+	return path.Base(majorVersion.ReplaceAllString(strings.TrimSuffix(importPath(dir), "/cmd"), ""))
 }

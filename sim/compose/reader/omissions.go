@@ -82,8 +82,9 @@ func (p *project) unusedCommands(dir string) []stack.Omission {
 	if err != nil {
 		return nil
 	}
-	c, file := types.ServiceConfig{Name: "program"}, ""
-	if c.Build, file = r.dockerfileFor([]string{main}, plain(filepath.Base(dir)), c); c.Build == nil {
+	c := types.ServiceConfig{Name: "program"}
+	own := r.dockerfileFor([]string{main}, plain(filepath.Base(dir)), "", c)
+	if c.Build = own.config; c.Build == nil {
 		return nil
 	}
 	alone := &types.Project{Name: p.Name, WorkingDir: p.WorkingDir, Services: types.Services{c.Name: c}}
@@ -103,7 +104,7 @@ func (p *project) unusedCommands(dir string) []stack.Omission {
 		o.Options[last][0] = "Program"
 	}
 	o.Text = fmt.Sprintf("%s starts your program with `%s`, but no service is built from that file",
-		file, strings.Join(commands, " && "))
+		own.from, strings.Join(commands, " && "))
 	return []stack.Omission{o}
 }
 

@@ -41,12 +41,23 @@ func (p *project) buildOwnImages(known []string) {
 			image.Published(s.Image).Plain || isKnown(s.Image, known) {
 			continue
 		}
-		var from string
-		if s.Build, from = p.repository().buildOf(ref, s); s.Build != nil {
+		own := p.repository().buildOf(ref, s)
+		if s.Build = own.config; s.Build != nil {
 			p.Services[name] = s
-			p.guesses[name] = fmt.Sprintf("the image %s is taken to be this repository's, and is built from %s", s.Image, from)
+			p.unbuilt[name] = own.unbuilt
+			p.guesses[name] = fmt.Sprintf("the image %s is taken to be this repository's, and is built from %s",
+				s.Image, own.from)
 		}
 	}
+}
+
+// An ownBuild says how the repository builds an image. The zero value says that it does not.
+type ownBuild struct {
+	config *types.BuildConfig
+	// from names a Dockerfile or a package, for the user.
+	from string
+	// unbuilt is the directory of the main package, if the Dockerfile builds it in a way that can't be followed.
+	unbuilt string
 }
 
 // isKnown reports whether an image is among some names.
@@ -120,8 +131,8 @@ func moduleNames(root string) (names []string) {
 	return names
 }
 
-// buildOf returns how the repository builds an image, and from what. It returns nil if the image is not its own.
-func (r *repository) buildOf(ref reference.Named, s types.ServiceConfig) (*types.BuildConfig, string) {
+// buildOf returns how the repository builds an image.
+func (r *repository) buildOf(ref reference.Named, s types.ServiceConfig) ownBuild {
 	parts := strings.Split(strings.TrimPrefix(reference.Path(ref), "library/"), "/")
 	name, owners := plain(parts[len(parts)-1]), parts[:len(parts)-1]
 	tag := ""
@@ -163,21 +174,28 @@ func (r *repository) buildOf(ref reference.Named, s types.ServiceConfig) (*types
 			best = best[:1]
 		}
 	}
-	if b, file := r.dockerfileFor(best, part, s); b != nil {
-		return b, file
+	if own := r.dockerfileFor(best, part, "", s); own.config != nil {
+		return own
 	}
 	if !sure || len(best) > 1 && plain(path.Base(best[0])) != name && best[0] != "." {
-		return nil, ""
+		return ownBuild{}
+	}
+	if own := r.dockerfileFor(best[:1], part, filepath.Join(r.root, best[0]), s); own.config != nil {
+		return own
 	}
 	b, from := r.packageBuild(best[0], s), "the package "+path.Join(filepath.Base(r.root), best[0])
 	if s.Entrypoint == nil && len(s.Command) > 0 && strings.Contains(b.DockerfileInline, "ENTRYPOINT") {
 		from += ", which gets the service's command as its arguments"
 	}
-	return b, from
+	if r.dockerfiles != nil {
+		from += fmt.Sprintf(". It gets no command, variable or file from %s, which can't be followed to that "+
+			"program; give it those by compose.Command, compose.Env or compose.File", some(r.dockerfiles))
+	}
+	return ownBuild{config: b, from: from}
 }
 
 // variant returns the build of an image such as shop-api, if the repository shop has a Dockerfile named after api.
-func (r *repository) variant(name string, s types.ServiceConfig) (*types.BuildConfig, string) {
+func (r *repository) variant(name string, s types.ServiceConfig) ownBuild {
 	whole := plain(moduleNames(r.root)[0])
 	for _, prefix := range []string{whole, strings.TrimPrefix(whole, "go")} {
 		if part, ok := strings.CutPrefix(name, prefix); ok && prefix != "" && part != "" {
@@ -185,10 +203,10 @@ func (r *repository) variant(name string, s types.ServiceConfig) (*types.BuildCo
 			named.dockerfiles = slices.DeleteFunc(slices.Clone(r.dockerfiles), func(f string) bool {
 				return !strings.Contains(plain(f), part)
 			})
-			return named.dockerfileFor(r.mains, part, s)
+			return named.dockerfileFor(r.mains, part, "", s)
 		}
 	}
-	return nil, ""
+	return ownBuild{}
 }
 
 // isPrivate matches the registries in which teams keep their own images.
@@ -200,8 +218,8 @@ func sameOwner(a, b string) bool {
 }
 
 // dockerfileFor returns the first Dockerfile that builds one of some main packages, and lets the service run. Those
-// that are named after a part of the repository are tried first.
-func (r *repository) dockerfileFor(mains []string, part string, s types.ServiceConfig) (*types.BuildConfig, string) {
+// that are named after a part of the repository are tried first. Unbuilt is "", or a guess for [ownBuild.unbuilt].
+func (r *repository) dockerfileFor(mains []string, part, unbuilt string, s types.ServiceConfig) ownBuild {
 	named := func(file string) bool { return part != "" && strings.Contains(plain(file), part) }
 	files := slices.Concat(slices.DeleteFunc(slices.Clone(r.dockerfiles), func(f string) bool { return !named(f) }),
 		slices.DeleteFunc(slices.Clone(r.dockerfiles), named))
@@ -209,7 +227,9 @@ func (r *repository) dockerfileFor(mains []string, part string, s types.ServiceC
 	for _, file := range files[:min(len(files), mostTried)] {
 		at := filepath.Join(r.root, file)
 		for _, context := range slices.Compact([]string{cmp.Or(above(filepath.Dir(at), "go.mod"), r.root), r.root, filepath.Dir(at)}) {
-			m, err := image.Build{Context: context, Dockerfile: at, Finished: finishedIn(context)}.Image()
+			b := image.Build{Context: context, Dockerfile: at, Finished: finishedIn(context)}
+			b.Unbuilt = r.unbuiltAs(unbuilt)
+			m, err := b.Image()
 			if err != nil || len(m.Problems) > 0 || len(m.Entrypoint)+len(m.Command)+len(s.Entrypoint)+len(s.Command) == 0 {
 				continue
 			}
@@ -220,11 +240,11 @@ func (r *repository) dockerfileFor(mains []string, part string, s types.ServiceC
 				})
 			})
 			if found {
-				return &types.BuildConfig{Context: context, Dockerfile: at}, file
+				return ownBuild{&types.BuildConfig{Context: context, Dockerfile: at}, file, unbuilt}
 			}
 		}
 	}
-	return nil, ""
+	return ownBuild{}
 }
 
 // packageBuild returns the build of an image that has nothing but a main package. Its command is the program, unless

@@ -29,6 +29,7 @@ type project struct {
 	jobs     map[string]string // the services of which those of the option Before are copies
 	packages map[string]string // that answers name, by service
 	guesses  map[string]string // how the services without "build" have got one
+	unbuilt  map[string]string // the main packages that their Dockerfiles are taken to build, if that is a guess too
 	images   map[string]*image.Image
 	building map[string]bool
 
@@ -39,7 +40,7 @@ type project struct {
 func newProject(p *types.Project) *project {
 	return &project{
 		Project: p, jobs: map[string]string{}, packages: map[string]string{}, guesses: map[string]string{},
-		images: map[string]*image.Image{}, building: map[string]bool{},
+		unbuilt: map[string]string{}, images: map[string]*image.Image{}, building: map[string]bool{},
 		repository: sync.OnceValue(func() *repository { return repositoryOf(p.WorkingDir) }),
 	}
 }
@@ -95,6 +96,9 @@ func (p *project) build(service string) (*image.Image, error) {
 	p.building[service] = true
 	defer delete(p.building, service)
 	b := image.Build{Context: c.Context, Inline: c.DockerfileInline, Target: c.Target, Finished: finishedIn(c.Context)}
+	if dir := p.unbuilt[service]; dir != "" {
+		b.Unbuilt = p.repository().unbuiltAs(dir)
+	}
 	if b.Args = c.Args.Resolve(p.Environment.Resolve).ToMapping(); b.Inline == "" {
 		b.Dockerfile = absolute(c.Context, cmp.Or(c.Dockerfile, "Dockerfile"))
 	}

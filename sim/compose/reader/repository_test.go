@@ -31,6 +31,26 @@ func TestImagesOfTheRepository(t *testing.T) {
 	expect(t, "a known image", describe(t, header+"a: {image: acme/api}"+shop, "-known=acme/api"), []string{"!built"})
 }
 
+func TestDockerfileWhoseBuildIsNotUnderstood(t *testing.T) {
+	dockerfile := func(last string) string {
+		return shop + "-- api.conf --\n-- start.sh --\nexec /app/api serve\n-- Dockerfile --\n" +
+			"FROM golang AS b\nCOPY . .\nRUN mage build\nFROM alpine\nCOPY api.conf start.sh /\nENV MODE=full\n" + last
+	}
+	const own = "a: {image: ghcr.io/acme/api}"
+	for _, row := range [][]string{
+		{own + dockerfile("COPY --from=b /out/x /bin/server\nENTRYPOINT [\"server\"]\nCMD [\"serve\"]"),
+			"server serve", "MODE=full", "/api.conf", "to be the program github.com/acme/shop/v2/cmd/api", "!problem"},
+		{own + dockerfile("COPY --from=b /out/api /app/\nCMD sh /start.sh"), "/app/api serve", "!problem"},
+		{own + dockerfile("COPY --from=b /out/ /app/\nCMD /app/api serve"), "/app/api serve", "!problem"},
+		{own + dockerfile("COPY --from=b /out/x /app/x\nCMD [\"sh\", \"/start.sh\"]"),
+			"is built from the package", "gets no command, variable or file from Dockerfile"},
+		{own + dockerfile("COPY --from=b /out/vault /app/\nCMD [\"/app/vault\"]"), "is built from the package"},
+		{"a: {image: hub/shop}" + dockerfile("COPY --from=b /out/api /\nCMD [\"/api\"]"), "!built"},
+	} {
+		expect(t, row[0], describe(t, header+row[0]), row[1:])
+	}
+}
+
 func TestWhatARealShellRuns(t *testing.T) {
 	image := func(base string) string {
 		return shop + "-- Dockerfile --\nFROM golang AS b\nCOPY . .\nRUN go build -o /api ./cmd/api\nFROM " + base +

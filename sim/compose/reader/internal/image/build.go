@@ -30,6 +30,9 @@ type Build struct {
 	// Finished returns the program that a file of the context is, if that is compiled before the image is built, and
 	// else nil. The file is nil if it is missing. Runs says that the image's command names it. Finished may be nil.
 	Finished func(name string, file *tree.Node, runs bool) *tree.Program
+	// Unbuilt returns the program that is taken to be a file which a stage makes in a way that can't be followed, or
+	// nil. Runs is as for Finished. Unbuilt may be nil.
+	Unbuilt func(name string, runs bool) *tree.Program
 }
 
 type builder struct {

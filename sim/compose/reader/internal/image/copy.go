@@ -92,6 +92,7 @@ func (in *instruction) copy() error {
 			missing = append(missing, fmt.Sprintf("the stage %s has no %s", from, name))
 		case script.IsSystemFile(tree.Abs("/", name)) || script.IsSystemFile(tree.Abs(in.Dir, target)):
 			in.Log.LeaveOut("COPY --from="+from, name)
+		case in.placeUnbuilt(name, target):
 		default:
 			in.place(name, tree.Foreign(), target)
 			note := fmt.Sprintf("%s is not copied from %s, since its contents are not known", name, from)
@@ -109,16 +110,56 @@ func (in *instruction) placeFinished(name string, n *tree.Node, target string) b
 	if in.b.Finished == nil || n.IsDir() || strings.ContainsAny(name, "*?[") {
 		return false
 	}
-	runs := slices.ContainsFunc(in.stage.lines, func(line *parser.Node) bool {
-		verb, command := strings.ToUpper(line.Value), strings.Fields(strings.Join(words(line), " "))
-		return (verb == "CMD" || verb == "ENTRYPOINT") && len(command) > 0 &&
-			slices.Contains([]string{path.Base(name), path.Base(target)}, path.Base(command[0]))
-	})
-	program := in.b.Finished(name, n, runs)
+	return in.placeProgram(name, in.b.Finished(name, n, in.runs(name, target)), target)
+}
+
+// placeUnbuilt copies the program that a source with unknown contents is taken to be, and reports whether there is one.
+func (in *instruction) placeUnbuilt(name, target string) bool {
+	if in.b.Unbuilt == nil {
+		return false
+	}
+	if isOneFile := !strings.ContainsAny(name, "*?[") && !strings.HasSuffix(name, "/"); isOneFile {
+		return in.placeProgram(name, in.b.Unbuilt(name, in.runs(name, target)), target)
+	}
+	// Of several files, only a command that leads into their directory tells a name.
+	dir := tree.Abs(in.Dir, target)
+	for _, command := range in.commands() {
+		isOnPath := !strings.Contains(command, "/") && path.Base(dir) == "bin"
+		if !isOnPath && path.Dir(tree.Abs(in.Dir, command)) != dir {
+			continue
+		}
+		file := path.Join(path.Dir(name), path.Base(command))
+		if in.placeProgram(file, in.b.Unbuilt(file, false), dir+"/") {
+			in.note("what else %s has is not copied, since it is not known", name)
+			return true
+		}
+	}
+	return false
+}
+
+func (in *instruction) placeProgram(name string, program *tree.Program, target string) (placed bool) {
 	if program != nil {
 		in.place(name, tree.Binary(program), target)
 	}
 	return program != nil
+}
+
+// runs reports whether a command of the stage names a file that is copied from name to target.
+func (in *instruction) runs(name, target string) bool {
+	return slices.ContainsFunc(in.commands(), func(command string) bool {
+		return path.Base(command) == path.Base(name) || path.Base(command) == path.Base(target)
+	})
+}
+
+// commands returns the first word of each CMD and ENTRYPOINT of the stage.
+func (in *instruction) commands() (all []string) {
+	for _, line := range in.stage.lines {
+		verb, command := strings.ToUpper(line.Value), strings.Fields(strings.Join(words(line), " "))
+		if (verb == "CMD" || verb == "ENTRYPOINT") && len(command) > 0 {
+			all = append(all, command[0])
+		}
+	}
+	return all
 }
 
 // heredoc returns the document that a word such as <<EOF stands for.
