@@ -57,7 +57,7 @@ func (c *tcpConn) noteDial() {
 	if to, err := h.route(c.remote.Addr()); err == nil && to.demand != nil {
 		to.demand.dials[hooks.Dial{From: h.name, Port: int(c.remote.Port())}]++
 	}
-	if h.demand != nil {
+	if h.demand != nil || h.isStarting() {
 		h.noteAttempt(h.peerAt(c.remote), c)
 	}
 }
@@ -72,6 +72,7 @@ func (h *Host) peerAt(at netip.AddrPort) string {
 
 // noteAttempt is called by the goroutine that looks a name up, or dials.
 func (h *Host) noteAttempt(peer string, c *tcpConn) {
+	h.noteStartAttempt(peer, c)
 	d := h.demand
 	if d == nil || !d.forMain() || d.reached[peer] { // forMain has to see a look-up to know who dials afterwards
 		return

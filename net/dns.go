@@ -169,6 +169,7 @@ func (h *Host) lookup(ctx context.Context, name string) ([]netip.Addr, error) {
 	key := canonical(name)
 	h.noteAttempt(key, nil)
 	if a, ok := h.answers[key]; ok && n.now() < a.until {
+		h.noteFound(key)
 		return a.addrs, nil
 	}
 	if err := h.question(ctx, name); err != nil {
@@ -180,6 +181,7 @@ func (h *Host) lookup(ctx context.Context, name string) ([]netip.Addr, error) {
 		return nil, notFound(name)
 	}
 	h.noteReached(key)
+	h.noteFound(key)
 	if n.dns.TTL > 0 {
 		h.answers[key] = answer{addrs, n.now() + n.dns.TTL}
 	}

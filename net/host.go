@@ -28,6 +28,7 @@ type Host struct {
 	gateway   gateway
 	listening listening
 	demand    *demand
+	start     *start // nil unless its present process is watched
 
 	ports    map[portKey][]*binding
 	conns    map[connID]*tcpConn

@@ -90,6 +90,7 @@ func (c *tcpConn) gotSynAck(p *packet) {
 	if c.state == synSent {
 		c.peer = p.from
 		c.establish(p)
+		c.noteConnected()
 		if h := c.host; h.demand != nil {
 			h.noteReached(h.peerAt(c.remote))
 		}

@@ -10,8 +10,9 @@ import (
 // doubles up to a minute, and begins anew after a process has run for ten seconds, as with Docker.
 //
 // A panic fails the world under each policy, unless [Config.PanicIsCrash] is set: then it counts as an exit code
-// other than 0. A crash loop always fails the world. That is a process that keeps failing for a minute after
-// [World.Heal].
+// other than 0. So does a panic of the main goroutine in a process's first minute, if the node that it has last tried
+// to reach is not up, and if it is no run-time error. A crash loop always fails the world. That is a process that
+// keeps failing for a minute after [World.Heal].
 type RestartPolicy uint8
 
 const (

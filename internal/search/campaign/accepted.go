@@ -50,7 +50,7 @@ func (c *Campaign) Known() []Known {
 	return out
 }
 
-// An Excused has the exits of a target's processes that faults of disks have explained.
+// An Excused has the exits of a target's processes that have failed no world.
 type Excused struct {
 	Target
 	Exits results.Excused `json:"exits"`

@@ -59,6 +59,7 @@ func selfAndParent() (self, parent string) {
 
 // watchStart is the first call of a process's main goroutine.
 func (c *Container) watchStart() {
+	c.watchEarlyStart()
 	if c.Listen.Service == "" {
 		return
 	}

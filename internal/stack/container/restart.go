@@ -55,7 +55,7 @@ func (c *Container) goesOn(err error, success bool) bool {
 	if c.node.Process().Ending {
 		return false
 	}
-	if !success && (!c.tolerates() || len(kernel.Panics()) > 0 && !c.runtime.Nodes.PanicIsCrash) {
+	if !success && (!c.tolerates() || len(kernel.Panics()) > 0 && !c.node.PanicIsCrash(kernel.Panics())) {
 		return false
 	}
 	var step int

@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 	"github.com/terrella-go/terrella/internal/world/trace"
@@ -45,6 +46,12 @@ type Host interface {
 	WatchDemand(ports []int, forMain func() bool)
 	// Demand returns what the host has noted.
 	Demand() Demand
+	// WatchStart has the host note for some time whom the main goroutine of a new process tries to reach. ForMain is as
+	// for WatchDemand.
+	WatchStart(lasts time.Duration, forMain func() bool)
+	// TurnedAway returns how the latest of these attempts has failed. It returns the zero value if that has succeeded,
+	// if its peer has served the process before, or if the time is over.
+	TurnedAway() Rejection
 	// NewSocket makes a socket on the host.
 	NewSocket(kind SocketKind) Socket
 	// Reaches reports whether an address belongs to the host's network.

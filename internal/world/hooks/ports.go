@@ -41,3 +41,10 @@ type Wait struct {
 	Peer        string        // a name that was looked up, or a host and a port
 	First, Last time.Duration // how long ago the attempts were made; Last is 0 while one is under way
 }
+
+// A Rejection is an attempt to reach a peer that has failed.
+type Rejection struct {
+	Peer string // as in a Wait
+	// HungUp says that the peer has accepted the connection, and closed it at once.
+	HungUp bool
+}

@@ -196,7 +196,7 @@ func (c *Cluster) FirstRefusal() (err error) {
 	return err
 }
 
-// Exits returns how many processes have ended when they were told to, and the exits that faults of disks have excused.
+// Exits returns how many processes have ended when they were told to, and the exits that were excused.
 // The world is over.
 func (c *Cluster) Exits() (obeyed int, excused results.Excused) { return c.obeyed, c.excused }
 

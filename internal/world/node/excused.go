@@ -218,7 +218,7 @@ func (n *Node) gaveUp(err error, panics ...any) bool {
 		return false
 	}
 	if blamesDisk {
-		n.noteExcused()
+		n.noteExcused(results.Exit{})
 	}
 	c.World.Logf("node %s gives up: %v", n.Name, err)
 	healed := c.Injector.Healed()
@@ -257,8 +257,10 @@ func (n *Node) explainNoExcuse(panics []any) {
 }
 
 // noteExcused counts the end of the current process, so that a test which passes can say what it has let pass.
-func (n *Node) noteExcused() {
-	exit := results.Exit{Where: "node " + n.Name, Server: n.Server, Times: 1}
+func (n *Node) noteExcused(exit results.Exit) {
+	exit.Where = "node " + n.Name
+	exit.Server = n.Server
+	exit.Times = 1
 	stack := n.exitStack()
 	isWanted := place.IsOwn // its line says more than that of a logger
 	if !slices.ContainsFunc(stack.Frames, place.IsOwn) {
@@ -271,4 +273,16 @@ func (n *Node) noteExcused() {
 		exit.Where = fmt.Sprintf("%s:%d", site.File, site.Line)
 	}
 	n.locked(func() { n.cluster.excused.Add(exit) })
+}
+
+// noteEarlyStart counts the panic of a process whose server was not up. Several callers may ask about the same panic.
+func (n *Node) noteEarlyStart() {
+	var isNew bool
+	n.locked(func() {
+		isNew = n.earlyStart != n.incarnation+1
+		n.earlyStart = n.incarnation + 1
+	})
+	if isNew {
+		n.noteExcused(results.Exit{TooEarly: true})
+	}
 }

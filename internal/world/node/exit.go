@@ -66,11 +66,12 @@ func (n *Node) Ended(err error, expected bool) {
 // and a health check that panics has only failed.
 func (n *Node) Panicked(values []any, message, stack string) {
 	c := n.cluster
-	if excused := !n.PanicsFail && n.gaveUp(errors.New(message), values...); !excused && !c.PanicIsCrash {
+	isCrash := n.PanicIsCrash(values)
+	if excused := !n.PanicsFail && n.gaveUp(errors.New(message), values...); !excused && !isCrash {
 		return
 	}
 	c.World.Logf("%s\n%s", message, stack)
-	if c.PanicIsCrash {
+	if isCrash {
 		err := fmt.Errorf("its process ended by a panic: %s", PanicText(values))
 		if s := n.CurrentSidecar(); s != nil {
 			s.end(Ending{machine.Exit{Code: 2}, err})
@@ -80,6 +81,20 @@ func (n *Node) Panicked(values []any, message, stack string) {
 		}
 	}
 	n.kill("panic")
+}
+
+// PanicIsCrash reports whether a panic of the calling goroutine with some values only ends its process.
+func (n *Node) PanicIsCrash(values []any) bool {
+	switch {
+	case n.cluster.PanicIsCrash:
+		return true
+	case n.Supervisor == nil, slices.ContainsFunc(values, IsMistake):
+		return false
+	case !n.Supervisor.StartedTooEarly():
+		return false
+	}
+	n.noteEarlyStart()
+	return true
 }
 
 // cleanUpAfter does what a kernel does when the current process has ended. It does not return.

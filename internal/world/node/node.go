@@ -61,6 +61,7 @@ type Node struct {
 	paused      bool
 	external    bool
 	incarnation int
+	earlyStart  int // 1 + the latest incarnation whose panic was excused because a server was not up, or 0
 	process     Process
 	sidecars    []*Sidecar
 	lastGuest   *Sidecar   // see Node.LastGuest

@@ -75,7 +75,7 @@ func (n *Node) NewSidecar(prepare func(*Sidecar)) *Sidecar {
 // does not return.
 func (n *Node) sidecarExits(s *Sidecar, code int, reason string) {
 	if s.IsService() {
-		if code != 0 && len(kernel.Panics()) > 0 && !n.cluster.PanicIsCrash {
+		if panics := kernel.Panics(); code != 0 && len(panics) > 0 && !n.PanicIsCrash(panics) {
 			n.Exit(code, reason)
 		}
 		stack := kernel.PanicStack()

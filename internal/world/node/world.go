@@ -66,6 +66,9 @@ type Supervisor interface {
 
 	// Finished reports whether the node has run a job to its end, so that no fault starts it again.
 	Finished() bool
+	// StartedTooEarly reports whether the calling goroutine gives up the start of a process that will be started again,
+	// because another node is not up.
+	StartedTooEarly() bool
 	// Hint returns a line that may explain why a process has given up, or "".
 	Hint() string
 }
