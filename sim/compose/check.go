@@ -23,7 +23,7 @@ type choice struct {
 // choose returns the services that start, and the notes on all. Its error lists all that keeps them from running as
 // they would under Docker.
 func (o *options) choose(all []*service) (*choice, error) {
-	c, r := &choice{sides: make(map[*service]*sideKind)}, new(refusal)
+	c, r := &choice{sides: make(map[*service]*sideKind)}, &refusal{advisesFlags: o.fromFlags}
 	for _, name := range o.named {
 		is := func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }
 		if !slices.ContainsFunc(all, is) && o.revision.name == "" { // a revision may lack a service of today
@@ -94,10 +94,13 @@ func (o *options) choose(all []*service) (*choice, error) {
 	} else if !slices.ContainsFunc(runs, hasNodes) {
 		r.say("no service is left to start, since these have no replicas: %s", names(runs))
 	}
-	if r.lines != nil {
-		return c, r
+	if r.lines == nil {
+		return c, nil
 	}
-	return c, nil
+	if r.advisesFlags {
+		r.lines = append(r.lines, "if your tests don't use this file, pass --compose FILE or --compose none")
+	}
+	return c, r
 }
 
 // checkPoolerLogin refuses a pooler that could not log in to its server under Docker. In a world it
@@ -204,6 +207,8 @@ type refusal struct {
 	lines    []string
 	problems []stackplan.Problem
 	needed   func(*service) bool // by a program of the user, or for the data to be right
+	// advisesFlags says that the advice has the flags of a subcommand in the place of options.
+	advisesFlags bool
 }
 
 // say adds a problem that no option removes.
@@ -248,7 +253,23 @@ func (r *refusal) add(s *service, p stack.Problem) {
 		}
 		advice += fmt.Sprintf("compose.Replace(%q, start) with a node of your own, or leave it out by ", s.Name)
 	}
-	r.lines, r.problems = append(r.lines, q.Text, "    "+advice+q.Option.String()), append(r.problems, q)
+	advice += q.Option.String()
+	if r.advisesFlags {
+		advice = flagsFor(s, p)
+	}
+	r.lines, r.problems = append(r.lines, q.Text, "    "+advice), append(r.problems, q)
+}
+
+// flagsFor returns the advice on a problem for the user of terrella races or terrella flaky.
+func flagsFor(s *service, p stack.Problem) string {
+	skip := "if your tests don't need it, pass --skip " + s.Name
+	switch {
+	case p.Variable != "":
+		return "set " + p.Variable + " in a file, and pass --env-file"
+	case s.unpulled:
+		return fmt.Sprintf("`%s` lets the image run as it is;\n    %s", image.PullCommand(s.Image), skip)
+	}
+	return "change that in a further compose file, and pass --compose for both;\n    " + skip
 }
 
 // addProblems adds the problems of a service, except those of some keys.
@@ -256,8 +277,12 @@ func (r *refusal) addProblems(s *service, ignored []string) {
 	explained := slices.ContainsFunc(s.Problems, func(p stack.Problem) bool { return p.Key == "" })
 	switch {
 	case s.unknown && !explained && s.HasGo && len(s.Steps) > 0:
-		r.add(s, stack.Problem{Text: fmt.Sprintf("it runs %q, which leads to no Go program that Terrella can find; "+
-			"name it by compose.Package(%q, dir, args...)", strings.Join(s.Steps[len(s.Steps)-1].Args, " "), s.Name)})
+		command := strings.Join(s.Steps[len(s.Steps)-1].Args, " ")
+		text := fmt.Sprintf("it runs %q, which leads to no Go program that Terrella can find", command)
+		if !r.advisesFlags {
+			text += fmt.Sprintf("; name it by compose.Package(%q, dir, args...)", s.Name)
+		}
+		r.add(s, stack.Problem{Text: text})
 	case s.unknown && !s.Built && !(explained && s.general):
 		r.add(s, stack.Problem{Text: fmt.Sprintf("the image %s is not known, and has not been pulled", s.Image)})
 	case s.unknown && !explained:

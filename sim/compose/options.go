@@ -32,6 +32,8 @@ type options struct {
 
 	probe   bool     // see hooks.TrialOption
 	earlier []string // the same
+	// fromFlags says that a subcommand has made the options from its flags, so that the user can add no others.
+	fromFlags bool
 }
 
 // reading is what decides how the files are read.
@@ -137,7 +139,10 @@ func Configure(service string, list ...services.Option) Option {
 
 func init() {
 	hooks.TrialOption = func(probe bool, earlier []string) any {
-		return Option{func(o *options) { o.probe, o.earlier = probe, earlier }}
+		return Option{func(o *options) {
+			o.probe, o.earlier = probe, earlier
+			o.fromFlags = true
+		}}
 	}
 }
 

@@ -119,7 +119,6 @@ func (r *racesVerb) main(patterns []string) error {
 
 func (r *racesVerb) verdict() error {
 	all := r.result.Packages
-	isChecked := func(route results.Route) bool { return route.With != nil }
 	switch {
 	case slices.ContainsFunc(all, func(p packageRaces) bool { return p.Findings != nil || p.Lost != nil }):
 		return &console.ExitError{Code: console.ExitFailed}
@@ -129,6 +128,16 @@ func (r *racesVerb) verdict() error {
 		return console.Environment(errors.New("no route was checked, for the reasons above"))
 	}
 	return nil
+}
+
+func isChecked(route results.Route) bool { return route.With != nil }
+
+// explainChoice names the compose file that the tests of a package have got, unless the user has chosen it.
+func (r *racesVerb) explainChoice(p *campaign.Package, files []string) {
+	if len(files) > 0 && r.servers.Compose == nil {
+		fmt.Fprintf(r.err, "terrella: races chose %s for these tests; to take another file, pass --compose FILE, "+
+			"and to leave a service out, pass --skip NAME\n", outside.Line(filepath.Join(p.Dir, files[0])))
+	}
 }
 
 // test has the binary of a package search for races, and write its result to a file.
@@ -155,6 +164,12 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	result := packageRaces{Package: p.Path}
 	err := cmd.Run()
 	result.Failed = errors.As(err, new(*exec.ExitError))
+	defer func() {
+		if !slices.ContainsFunc(result.Routes, isChecked) && ctx.Err() == nil {
+			plain.flush()
+			r.explainChoice(p, program.Integration.Compose)
+		}
+	}()
 	if err != nil && !result.Failed {
 		return result, err
 	}
