@@ -26,7 +26,23 @@ func (w *Workload) Anomaly(kind string, sc *Scenario, interrupted bool) plan.Ano
 	} else if w.hasRace(sc, true) {
 		a.With, a.Interrupted = names[len(names)-1], interrupted
 	}
+	a.Aliases = w.aliasesOf(a.Request, a.With)
 	return a
+}
+
+// aliasesOf returns [plan.Anomaly.Aliases] for some names. The name of a job ends with the name of its request.
+func (w *Workload) aliasesOf(names ...string) (aliases map[string]string) {
+	for _, name := range names {
+		for _, action := range w.Actions {
+			if prefix, ok := strings.CutSuffix(name, action.Name); ok && action.Alias != "" {
+				if aliases == nil {
+					aliases = make(map[string]string)
+				}
+				aliases[prefix+action.Alias] = name
+			}
+		}
+	}
+	return aliases
 }
 
 // subjects returns the names of the requests that a scenario puts to the test, and of its job. Their order does not

@@ -20,6 +20,9 @@ type Request struct {
 	Method, Target, Host string
 	Header               map[string][]string `json:",omitempty"`
 	Body                 []byte              `json:",omitempty"`
+	// Mutation is the name of its mutation of GraphQL, or "". IsQuery says that it is a query of GraphQL.
+	Mutation string `json:",omitempty"`
+	IsQuery  bool   `json:",omitempty"`
 	// Handler is the same for the requests that one server or router has got.
 	Handler string
 	// Status is 0 if it is not known.

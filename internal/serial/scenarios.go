@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -78,7 +79,7 @@ func (w *Workload) Check(named plan.Scenario) error {
 }
 
 func (w *Workload) index(name string) int {
-	return slices.IndexFunc(w.Actions, func(a Action) bool { return a.Name == name })
+	return slices.IndexFunc(w.Actions, func(a Action) bool { return a.Name == name || cmp.Or(a.Alias, a.Name) == name })
 }
 
 // Resolve looks up the requests of a scenario that [Workload.Check] has accepted. It also asks for the references that
@@ -350,7 +351,8 @@ func (l *lister) describe(
 	code := []string{fmt.Sprint(purpose, overlap, inputs[0].Action == inputs[len(inputs)-1].Action)}
 	for _, step := range named.Steps {
 		if step.Request != "" {
-			step.Request = l.Actions[l.index(step.Request)].Route
+			a := l.Actions[l.index(step.Request)]
+			step.Request = a.Route + a.Mutation
 		}
 		code = append(code, step.String())
 	}

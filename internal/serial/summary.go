@@ -139,10 +139,10 @@ func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []results
 	}
 	for i, a := range s.Actions {
 		if a.Reads {
-			all = append(all, results.Subject{Name: a.Name, Problem: problemOfRead(a.Name, tables)})
+			all = append(all, results.Subject{Name: a.Name, Alias: a.Alias, Problem: problemOfRead(a.Name, tables)})
 		} else {
 			all = append(all, results.Subject{
-				Name: a.Name, Problem: p.best(i).problem(), Writes: stored(places(p.effects(i))),
+				Name: a.Name, Alias: a.Alias, Problem: p.best(i).problem(), Writes: stored(places(p.effects(i))),
 			})
 		}
 	}

@@ -22,6 +22,9 @@ type Workload struct {
 type Action struct {
 	// Name is unique. Route is the same for actions that differ only in their data.
 	Name, Route string
+	// Mutation is the name of its mutation of GraphQL, or "". Such an action has an Alias, by which stored files may
+	// know it: its route and its number, as in "POST /graphql #2".
+	Mutation, Alias string
 	// Reads says that it changes nothing.
 	Reads bool
 	// Idempotent says that it must have one effect, however often it is sent with one value.

@@ -206,9 +206,10 @@ func (c *HTTP) newRequest(ctx context.Context, r requests.Request, body any) (*h
 			if requests.Needs(value) != nil {
 				filled, err := c.known().Fill(requests.Request{Header: []string{value}},
 					requests.Cookies(c.client, request.URL.String()))
-				if request.Header[name][i] = filled.Header[0]; err != nil {
+				if err != nil {
 					return nil, err
 				}
+				request.Header[name][i] = requests.EncodeBasic(filled.Header[0])
 			}
 		}
 	}

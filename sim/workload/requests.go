@@ -30,7 +30,8 @@ import (
 //
 // A reference may also name what a browser would have after that response: an input of its page as in ${page.csrf},
 // a cookie as in ${page.cookie.session}, or a link of the next mail as in ${signup.mail.link}. A request that begins
-// with "as bob: " comes from another user; see [HTTP.As].
+// with "as bob: " comes from another user; see [HTTP.As]. The header "Authorization: Basic ann:${key.secret}" is
+// encoded after its references are filled.
 //
 // Now and then a client repeats its last request, which leads handlers into their code for conflicts. Responses during
 // a storm are not judged. After healing, each request has to get a status below 500 again through each server, or else

@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/graphql"
 	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // actions returns the requests, the functions and the actions of a test as one list. Its errors complete a sentence
@@ -84,12 +86,24 @@ func describeActions[C any](actions []Action[C]) (all []serial.Action, _ error) 
 	if len(commuting) == 1 {
 		return nil, fmt.Errorf("needs two actions with Commutes, but only %s has it", commuting[0].Route)
 	}
-	seen := make(map[string]int)
-	for i, a := range all {
-		seen[a.Route]++
-		all[i].Name = strings.TrimSuffix(fmt.Sprint(a.Route, " #", seen[a.Route]), " #1")
-	}
+	nameActions(all)
 	return all, nil
+}
+
+// nameActions names each action after its route and its mutation, and numbers the actions that share both.
+func nameActions(all []serial.Action) {
+	seen := make(map[string]int)
+	numbered := func(name string) string {
+		seen[name]++
+		return strings.TrimSuffix(fmt.Sprint(name, " #", seen[name]), " #1")
+	}
+	for i, a := range all {
+		all[i].Name = numbered(a.Route)
+		if a.Mutation != "" {
+			all[i].Alias = all[i].Name
+			all[i].Name = numbered(graphql.RouteName(a.Route, a.Mutation))
+		}
+	}
 }
 
 // describe leaves out the name and the needs, which depend on the other actions.
@@ -104,6 +118,9 @@ func (a Action[C]) describe() serial.Action {
 	d.Route, _, _ = strings.Cut(nameOfRequest(text), "?")
 	if r.User != "" {
 		d.Route += " as " + r.User
+	}
+	if strings.Contains(r.Body, "mutation") {
+		kernel.Aside(func() { d.Mutation = requests.OperationOf(r.Body).Mutation() }) // schedules stay as they are
 	}
 	d.Reads = d.Reads || protocol.IsSafeMethod(r.Method) && !r.FollowsMail()
 	d.Varies = requests.Varies(text)

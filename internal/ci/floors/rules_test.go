@@ -46,6 +46,7 @@ var rules = []rule{
 	{"internal/base/installed", "", "it only looks"},
 	{"internal/base/pinned", "", "it only has names"},
 	{"internal/base/protocol", "", "it only has tables"},
+	{"internal/base/graphql", "", "it only reads texts"},
 	{"internal/base/golist", "", "it only decodes"},
 	{"internal/base/subprocess", "", "it runs what it is given"},
 	{"internal/base/users", "", "it only has rules"},
@@ -120,9 +121,9 @@ var rules = []rule{
 		"a fault is text, and what it does to a cluster"},
 	{"internal/failure/plan", "base/outside base/source base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
-	{"internal/serial/requests", "base/outside base/protocol base/source serial/state",
+	{"internal/serial/requests", "base/graphql base/outside base/protocol base/source serial/state",
 		"it speaks HTTP, in a world or outside of one"},
-	{"internal/setup/explore", "base/outside base/protocol base/source requests serial/state",
+	{"internal/setup/explore", "base/graphql base/outside base/protocol base/source requests serial/state",
 		"it is given a system, in a world or outside of one"},
 	{"internal/stack/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/failure/results", "base/inputs base/outside base/source faults plan", "it is plain data, from any process"},
@@ -131,7 +132,7 @@ var rules = []rule{
 	{"internal/failure/migrate", "base/outside base/source faults plan samebug results", "it gives stored failures today's form"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
-	{"internal/serial/suite", "base/protocol base/source plan serial serial/compare serial/state results",
+	{"internal/serial/suite", "base/graphql base/protocol base/source plan serial serial/compare serial/state results",
 		"it chooses requests, and judges none"},
 	{"internal/serial", "base/source plan serial/compare serial/state trace results",
 		"it judges what worlds have recorded"},
@@ -220,12 +221,12 @@ var rules = []rule{
 	{"internal/stack/docker", "api disk hooks kernel kernel/turn net sim control image " +
 		"stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/source base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
-		"requests sim control probe serial/scenario serial serial/state trace",
+		"base/graphql requests sim control probe serial/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
 	{"internal/serial/scenario", "api base/source faults footprint kernel plan serial serial/compare serial/state " +
 		"serial/suite sim control trace results",
 		"it takes a world through some requests, whatever their protocol"},
-	{"internal/serial/overlap", "api base/secrets base/shell base/source faults hooks/site kernel " +
+	{"internal/serial/overlap", "api base/graphql base/secrets base/shell base/source faults hooks/site kernel " +
 		"requests serial serial/compare serial/state serial/suite sim control serial/scenario",
 		"it gives package scenario the requests of an existing test"},
 	{"internal/setup/probe", "api explore base/outside base/wholefile kernel/turn requests serial/state sim control " +
@@ -281,7 +282,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
 	{"internal/setup/recording", "base/outside plan requests", "it knows the formats of other tools"},
-	{"internal/setup/routes", "explore base/secrets requests recording",
+	{"internal/setup/routes", "explore base/graphql base/secrets requests recording",
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
 	{"cmd/terrella/internal/setup", product + " images stackplan" +

@@ -15,6 +15,8 @@ type Anomaly struct {
 	// Request names the request or the job. With names the other request of a race, or is empty.
 	Request string `json:"request"`
 	With    string `json:"with,omitempty"`
+	// Aliases has Request and With by the other names that a known anomaly may have for them, if there are any.
+	Aliases map[string]string `json:"aliases,omitempty"`
 	// Client is empty if it does not matter what the client was told, as after a panic.
 	Client ClientView `json:"client,omitempty"`
 	// Differences are sorted. There may be none.

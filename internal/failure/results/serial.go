@@ -173,12 +173,19 @@ func (c *Comparison) HasTests() bool { return c != nil && c.Tests > 0 }
 // A Subject is a request or a job of a test.
 type Subject struct {
 	// Name is the one that anomalies have.
-	Name  string
-	IsJob bool `json:",omitempty"`
+	Name string
+	// Alias is another name by which a baseline may know it, or "".
+	Alias string `json:",omitempty"`
+	IsJob bool   `json:",omitempty"`
 	// Writes has the tables that it changes.
 	Writes []string `json:",omitempty"`
 	// Problem is empty if it works. Otherwise it has the rest of a sentence, such as "gets the status 500".
 	Problem string `json:",omitempty"`
+}
+
+// IsCalled reports whether the subject has a name or an alias.
+func (s Subject) IsCalled(name string) bool {
+	return s.Name == name || s.Alias != "" && s.Alias == name
 }
 
 // ResponseTable begins the name of each table that has the responses to a request.

@@ -51,6 +51,7 @@ func appliesTo(known, b plan.Anomaly) bool {
 	if known.Client != b.Client {
 		return false
 	}
+	known = withNamesOf(b, known)
 	if known.Request == b.Request && known.With == b.With {
 		// If both requests win a race and one of them gets an error, that looks like a duplicate.
 		isKnownRace := b.Interrupted && known.Kind == results.NoSerialOrder
@@ -61,6 +62,19 @@ func appliesTo(known, b plan.Anomaly) bool {
 	isOneOfThem := known.With == "" && (known.Request == b.Request || known.Request == b.With)
 	isSameKind := results.Broader(known.Kind) == results.Broader(b.Kind) || b.Kind == results.NoSerialOrder
 	return b.Interrupted && isOneOfThem && isSameKind
+}
+
+// withNamesOf returns a known anomaly with the names that b has for its requests.
+func withNamesOf(b, known plan.Anomaly) plan.Anomaly {
+	if b.Aliases == nil {
+		return known
+	}
+	known.Request = cmp.Or(b.Aliases[known.Request], known.Request)
+	known.With = cmp.Or(b.Aliases[known.With], known.With)
+	if known.Request == b.With && known.With == b.Request { // the requests of a race are sorted by their names
+		known.Request, known.With = b.Request, b.With
+	}
+	return known
 }
 
 // Shows reports whether some anomaly of a world is a part of a finding.

@@ -113,8 +113,8 @@ func (s *testSearch) hasSought(a plan.Anomaly) bool {
 		if name == "" || name == plan.WithBurst || isOfDeploy {
 			continue
 		}
-		i := slices.IndexFunc(c.Subjects, func(subject results.Subject) bool { return subject.Name == name })
-		if i < 0 || s.scenarios.Progress(name).Stopped ||
+		i := slices.IndexFunc(c.Subjects, func(subject results.Subject) bool { return subject.IsCalled(name) })
+		if i < 0 || s.scenarios.Progress(c.Subjects[i].Name).Stopped ||
 			c.Subjects[i].Problem != "" && a.Kind != results.FailingRequest {
 			return false
 		}
@@ -202,7 +202,7 @@ func (s *testSearch) workingRequests() (working, broken []string) {
 	for _, subject := range s.sum.Serial.Comparison.Subjects {
 		if subject.Problem == "" && !subject.IsJob {
 			working = append(working, subject.Name)
-		} else if subject.Problem != "" && s.baseline.Works(subject.Name) {
+		} else if subject.Problem != "" && slices.ContainsFunc(s.baseline.Requests(), subject.IsCalled) {
 			broken = append(broken, subject.Name+" "+subject.Problem)
 		}
 	}

@@ -38,7 +38,7 @@ func Run(w *sim.World, suite control.Suite) {
 		select {
 		case <-exited:
 			if watch.survey == nil {
-				suite.LeaveOut("its process has ended too early")
+				suite.LeaveOut("its process has ended too early, as it does if TestMain runs no test")
 			} else if watch.survey.usesFastHTTP {
 				suite.LeaveOut("it uses a server of Fiber or fasthttp, which terrella races does not support")
 			}

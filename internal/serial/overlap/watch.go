@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"runtime"
 
+	"github.com/terrella-go/terrella/internal/base/graphql"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/suite"
 	"github.com/terrella-go/terrella/internal/world/api"
@@ -129,6 +130,9 @@ func (w *watcher) add(n *sim.Node, handler http.HandlerFunc, r *http.Request, bo
 	h.Method, h.Target, h.Host = r.Method, r.URL.RequestURI(), r.Host
 	h.Header, h.Body = h.original.Header, body
 	h.Handler = n.Name() + " " + r.Host + " " + runtime.FuncForPC(reflect.ValueOf(handler).Pointer()).Name()
+	operation := graphql.OperationOf(string(body))
+	h.Mutation = operation.Mutation()
+	h.IsQuery = operation.Kind == "query"
 	shape := suite.Shape(h.Method, h.Target)
 	w.counts[shape]++
 	h.ID = fmt.Sprintf("%s #%d", shape, w.counts[shape])

@@ -239,6 +239,10 @@ func inJSON(text string) string {
 func (r Request) AddTo(h http.Header) {
 	for _, line := range r.Header {
 		key, value, _ := strings.Cut(line, ":")
-		h.Set(key, strings.TrimSpace(value))
+		value = strings.TrimSpace(value)
+		if strings.EqualFold(key, "Authorization") {
+			value = EncodeBasic(value)
+		}
+		h.Set(key, value)
 	}
 }

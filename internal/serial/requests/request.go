@@ -26,7 +26,8 @@ var (
 )
 
 // Parse reads a request such as `order = POST /orders {"sku": "mug"}`. One with headers has them on further lines, and
-// an empty line before its body. A text that lacks the method or the target gives a request without a target.
+// an empty line before its body. That line may also follow the target. A text that lacks the method or the
+// target gives a request without a target.
 func Parse(text string) (r Request) {
 	text = strings.TrimSpace(text)
 	if m := name.FindStringSubmatch(text); m != nil {
@@ -41,7 +42,7 @@ func Parse(text string) (r Request) {
 	text = strings.TrimSpace(text)
 	m := headers.FindStringSubmatch(text)
 	if m == nil {
-		r.Target, r.Body, _ = strings.Cut(text, " ")
+		r.Target, r.Body = splitWithoutHeaders(text)
 		return r
 	}
 	r.Target, r.Body = m[1], strings.TrimSpace(text[len(m[0]):])
@@ -49,6 +50,17 @@ func Parse(text string) (r Request) {
 		r.Header = append(r.Header, strings.TrimSpace(line))
 	}
 	return r
+}
+
+// splitWithoutHeaders returns a target, and the body that follows it after a space or after an empty line.
+func splitWithoutHeaders(text string) (target, body string) {
+	first, rest, _ := strings.Cut(text, "\n")
+	second, _, hasThird := strings.Cut(rest, "\n")
+	if hasThird && len(strings.Fields(first)) == 1 && strings.TrimSpace(second) == "" {
+		return strings.TrimSpace(first), strings.TrimSpace(rest)
+	}
+	target, body, _ = strings.Cut(text, " ")
+	return target, body
 }
 
 // String returns the text that Parse reads.

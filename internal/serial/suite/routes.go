@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/terrella-go/terrella/internal/base/graphql"
 	"github.com/terrella-go/terrella/internal/serial"
 )
 
@@ -36,8 +37,12 @@ func matches(route, shape string) bool {
 // router's pattern, as in "/users/*/visits". The pattern is empty if it is not known.
 func Code(lines, pattern string) string { return lines + pattern }
 
-// codeOf is the same for requests that run the same code.
-func codeOf(r *serial.Request) string { return r.Method + " " + r.Code }
+// codeOf is the same for requests that run the same code. Two mutations of GraphQL are never the same.
+func codeOf(r *serial.Request) string { return withMutation(r.Method+" "+r.Code, r) }
+
+func withMutation(route string, r *serial.Request) string {
+	return graphql.RouteName(route, r.Mutation)
+}
 
 // linesOf is like codeOf, but does not tell two patterns with the same handler apart.
 func linesOf(r *serial.Request) string {
@@ -106,6 +111,10 @@ func widened(route, shape string) string {
 // ownName returns the name of a code's route, unless a baseline has another.
 func (all *routes) ownName(code string) string {
 	r := all.examples[code]
+	return withMutation(all.methodAndPath(r), r)
+}
+
+func (all *routes) methodAndPath(r *serial.Request) string {
 	return cmp.Or(patternOf(r), all.guesses[linesOf(r)])
 }
 
@@ -120,7 +129,10 @@ func (all *routes) names(listed []string) map[string]string {
 
 // listedName returns the name under which a baseline has the route of a request, or "".
 func (all *routes) listedName(r *serial.Request, listed []string) string {
-	own, guess := all.ownName(codeOf(r)), all.guesses[linesOf(r)]
+	if name := all.ownName(codeOf(r)); r.Mutation != "" && slices.Contains(listed, name) {
+		return name
+	}
+	own, guess := all.methodAndPath(r), all.guesses[linesOf(r)] // a baseline may have one route for all mutations
 	isGuessNarrower := strings.Count(guess, "*") < strings.Count(own, "*")
 	switch hasOwn, hasGuess := slices.Contains(listed, own), slices.Contains(listed, guess); {
 	case hasGuess && (!hasOwn || isGuessNarrower): // the baseline was written without the pattern

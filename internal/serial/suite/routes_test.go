@@ -15,6 +15,10 @@ func TestNamesOfRoutes(t *testing.T) {
 	type requests = []serial.Request
 	anyone, ann := []string{"POST " + visits}, []string{"POST /users/ann/visits"}
 	create := write("create", "POST /shop.v1.CartService/Create")
+	mutations := requests{write("store", "POST /graphql"), write("store", "POST /graphql"), read("", "POST /graphql")}
+	mutations[0].Mutation, mutations[1].Mutation = "addNote", "addTag"
+	mutations[2].IsQuery = true
+	both, oneForAll := []string{"POST /graphql (addNote)", "POST /graphql (addTag)"}, []string{"POST /graphql"}
 	for _, c := range []struct {
 		name         string
 		sent         requests
@@ -27,6 +31,9 @@ func TestNamesOfRoutes(t *testing.T) {
 			requests{write(Code("a", "/likes"), "POST /likes"), write(Code("a", "/stars"), "POST /stars")},
 			nil, []string{"POST /likes", "POST /stars"},
 		},
+		{"two mutations of one handler", mutations, nil, both},
+		{"a new mutation", mutations, both[:1], both},
+		{"mutations that are listed as one route", mutations, oneForAll, oneForAll},
 		{"a procedure", requests{create}, nil, []string{"POST /shop.v1.CartService/Create"}},
 		{"a listed procedure", requests{create}, []string{"POST /*/Create"}, []string{"POST /*/Create"}},
 		{"a pattern that is listed by a guess", requests{visit("a", visits, "ann")}, ann, ann},

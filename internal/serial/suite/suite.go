@@ -51,6 +51,7 @@ type Suite struct {
 	// accepted has the shapes of the requests that succeeded, if their method is meant to change data.
 	accepted map[string]bool
 	warnings []string
+	needs    needs
 	unread   []string
 }
 
@@ -99,10 +100,11 @@ func (s *Suite) Survey() (missing []serial.Script) {
 			s.routes.add(r)
 		}
 		for _, r := range listing.Requests {
-			if r.Status < firstError && !protocol.IsSafeMethod(r.Method) {
-				s.accepted[patternOrShape(&r)] = true
+			if r.Status < firstError && !protocol.IsSafeMethod(r.Method) && !r.IsQuery {
+				s.accepted[withMutation(patternOrShape(&r), &r)] = true
 			}
 		}
+		s.needs.add(listing)
 		if listing.Failure != "" {
 			s.warnings = append(s.warnings, fmt.Sprintf("%s did not pass in a world, after %s: %s",
 				test, source.Count(len(listing.Requests), "request"), listing.Failure))
@@ -141,7 +143,8 @@ func refusalsIn(all []serial.Request, candidates []*serial.Request) (list []pair
 	for i := range all {
 		r := &all[i]
 		// A middleware may refuse a request before its router has seen it, so the shape counts too.
-		shape, pattern := r.Handler+" "+Shape(r.Method, r.Target), r.Handler+" "+patternOrShape(r)
+		shape := withMutation(r.Handler+" "+Shape(r.Method, r.Target), r)
+		pattern := withMutation(r.Handler+" "+patternOrShape(r), r)
 		before := cmp.Or(latest[shape], latest[pattern])
 		switch {
 		case protocol.IsSafeMethod(r.Method), r.Code == "": // it has not looked at any data
@@ -297,7 +300,8 @@ func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
 
 // Summary says what the scenarios compare, once the survey is done.
 func (s *Suite) Summary() *results.Comparison {
-	c := &results.Comparison{Warnings: s.warnings, Unread: s.unread, Tests: len(s.Tests)}
+	c := &results.Comparison{Unread: s.unread, Tests: len(s.Tests)}
+	c.Warnings = slices.Concat(s.warnings, s.needs.advice())
 	tables := make(map[string][]string)
 	for code, written := range s.writes {
 		tables[s.names[code]] = distinct(slices.Concat(tables[s.names[code]], written))

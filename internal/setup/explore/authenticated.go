@@ -27,6 +27,7 @@ func exploreAuthenticated(g Guesses, s System, way *session, idle background) *e
 	// Any request may change something, such as the time at which its session was last used.
 	e.observer.learn(settleTime, func() { e.isLoggedIn(e.session) })
 	e.visit()
+	e.schemas = e.introspect()
 	for _, l := range e.leads {
 		if again := l.best; again.rank() == failing && again.Method != http.MethodGet {
 			l.logged = s.Logged(again.Server, func() { e.send(&again, e.newValue()) })

@@ -66,7 +66,7 @@ func (c *chooser) chooseWrites() (writes []Request) {
 		size := len(c.listOf(append(writes, r)))
 		addsRequests := size > len(c.listOf(writes))
 		isFull := writes != nil && size > maxWrites && addsRequests
-		sameRoute := func(o Request) bool { return shapeOf(o.route()) == shapeOf(r.route()) }
+		sameRoute := func(o Request) bool { return o.key() == r.key() }
 		isCovered := slices.ContainsFunc(writes, sameRoute)
 		switch {
 		case r.Source == Recorded && isCovered:
@@ -117,7 +117,7 @@ func (c *chooser) mayShow(r Request) bool {
 	switch {
 	case r.Changes.Tables != nil, r.Source == Answer:
 		return true
-	case c.written[routeKey(r.Method, r.pattern)]: // another request for its route does more
+	case c.written[r.key()]: // another request for its route does more
 		return false
 	case r.Source == Recorded:
 		return true

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/graphql"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/serial/requests"
 )
@@ -71,7 +72,7 @@ func (c *client) newValue() string {
 // sendStep sends a request of a setup, and reports whether it has worked. A form answers with a redirect.
 func (c *client) sendStep(r *Request, value string) bool {
 	status := c.send(r, value).status
-	return status > 0 && status < http.StatusBadRequest
+	return status > 0 && status < http.StatusBadRequest && !r.HasErrors
 }
 
 // setUp reports whether all of some steps work.
@@ -129,6 +130,7 @@ func (c *client) send(r *Request, value string) reply {
 
 func (c *client) sendOnce(r *Request, value string) reply {
 	r.Status, r.Diverted, r.offersLogin = 0, false, false
+	r.HasErrors = false
 	r.value = value
 	got, err := c.exchange(r)
 	if transport := new(url.Error); errors.As(err, &transport) {
@@ -162,6 +164,7 @@ func (c *client) exchange(r *Request) (reply, error) {
 	}
 	r.answer, r.text = r.answer.Redirected(journey), string(text)
 	r.answer.Mail = mail
+	r.HasErrors = requests.OperationOf(r.Body).Kind != "" && graphql.IsRefusal(text)
 	first := request.URL.Path
 	r.page = ""
 	if journey.Location != nil {

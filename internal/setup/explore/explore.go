@@ -52,6 +52,8 @@ type Guesses struct {
 	Routes, Usual []Route
 	// Headers has the names of the headers that the programs may want.
 	Headers []string
+	// GraphQLPaths are where the programs are asked for a schema.
+	GraphQLPaths []string
 	// SQL has the user's statements, each of which prepares data in one of the databases.
 	SQL, Databases []string
 	// Start is the sim.Config.Start of the worlds.
@@ -98,6 +100,8 @@ type Findings struct {
 	Table      Table
 	// Statements has the result of each of Guesses.SQL.
 	Statements []Statement
+	// Schemas has one for each server of GraphQL that allows introspection.
+	Schemas []Schema
 	// These are the errors of System.Read and System.OpenTransaction, or "".
 	Unreadable, OpenTransaction string
 }
@@ -119,6 +123,7 @@ func Run(g Guesses, worlds Worlds) *Findings {
 		return nil
 	}
 	f := &Findings{Unreadable: authenticated.observer.unreadable, OpenTransaction: authenticated.openTransaction}
+	f.Schemas = authenticated.schemas
 	c := &chooser{explorer: authenticated, worlds: worlds}
 	if f.Unreadable == "" {
 		f.Setup, f.Requests = c.choose()

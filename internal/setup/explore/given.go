@@ -20,7 +20,7 @@ func (c *chooser) isInTest(l *lead, f *Findings) bool {
 		if l.Method == http.MethodGet { // a file may have all its requests on one line
 			return isSameLead && isSameRequest(o, r)
 		}
-		return isSameLead && o.Method == l.Method && (r.Method == "" || o.pattern == r.pattern)
+		return isSameLead && o.Method == l.Method && (r.Method == "" || o.route() == r.route())
 	}
 	isSent := func(o Request) bool { return isOwn(o) && o.Works() }
 	return slices.ContainsFunc(f.Requests, isSent) ||

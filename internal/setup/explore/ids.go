@@ -32,7 +32,8 @@ func (e *explorer) giveName(r *Request, name string) {
 	if name == "" && r.Method != http.MethodPost {
 		return
 	}
-	r.Name = cmp.Or(name, e.freeName(cmp.Or(notInName.ReplaceAllString(kindOf(*r), ""), "thing")))
+	usual := notInName.ReplaceAllString(cmp.Or(Mutation(r.Body), kindOf(*r)), "")
+	r.Name = cmp.Or(name, e.freeName(cmp.Or(usual, "thing")))
 	if r.order == 0 {
 		r.order = e.addToLog(Step{Request: *r})
 	}
@@ -57,8 +58,10 @@ func (e *explorer) freeName(base string) string {
 	}
 }
 
-// kindOf returns the last part of a producer's path, such as "orders".
-func kindOf(producer Request) string { return path.Base(shapeOf(producer.pattern)) }
+// kindOf returns the last part of a producer's path, such as "orders", or the resource that its mutation names.
+func kindOf(producer Request) string {
+	return cmp.Or(resourceOf(Mutation(producer.Body)), path.Base(shapeOf(producer.pattern)))
+}
 
 // makeSecondResources sends a producer such as accounts once more if a text refers to accounts2.
 func (e *explorer) makeSecondResources(text string) {

@@ -20,7 +20,8 @@ func (c *chooser) chooseLoad() (chosen []Request) {
 			if r.Source >= Recorded && r.Accepted() { // the user's requests may differ only in their bodies
 				return isSameRequest(o, r)
 			}
-			return o.Method == r.Method && o.Server == r.Server && o.Target == r.Target
+			isSameURL := o.Server == r.Server && o.Target == r.Target
+			return isSameURL && o.Method == r.Method && Mutation(o.Body) == Mutation(r.Body)
 		}
 		isFull := len(chosen) >= maxRequests && (r.Source != Answer || !r.Accepted())
 		if slices.ContainsFunc(chosen, same) || isFull || r.rank() > lacksResource && refused[r.rank()] >= maxRefused {

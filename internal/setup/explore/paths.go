@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/graphql"
 )
 
 // braces matches a parameter such as {id}, and also a reference such as ${order.id}, but not requests.Dollar.
@@ -21,7 +23,16 @@ func shapeOf(path string) string {
 	return braces.ReplaceAllString(strings.TrimSuffix(withoutQuery(path), "/"), "{}")
 }
 
-func routeKey(method, path string) string { return method + " " + shapeOf(path) }
+// routeName returns a name such as "POST /orders/{id}". Each mutation of GraphQL is a route of its own.
+func routeName(method, path, body string) string {
+	return graphql.RouteName(method+" "+withoutQuery(path), Mutation(body))
+}
+
+// key is the same for all requests of a route.
+func (r Request) key() string { return shapeOf(r.route()) }
+
+// keyFor returns the key of the route's requests if they go to one of its paths.
+func (r Route) keyFor(path string) string { return shapeOf(routeName(r.Method, path, r.Body)) }
 
 // fitsSegment reports whether a segment of a shape allows a segment of a path.
 func fitsSegment(general, segment string) bool { return general == segment || general == "{}" }

@@ -14,7 +14,9 @@ type Request struct {
 	// Diverted says that it was redirected to another page, which may be that for logging in. A form that has been seen
 	// to write before its redirect is not diverted.
 	Diverted bool
-	Changes  Changes
+	// HasErrors says that a server of GraphQL has refused it, whatever the status.
+	HasErrors bool
+	Changes   Changes
 
 	// These fields are copied from its route.
 	Source  Source
@@ -31,6 +33,8 @@ type Request struct {
 	offersLogin bool
 	// withoutToken is another status by which the route says that it is protected, or 0.
 	withoutToken int
+	// mayLackLogin says that errors of GraphQL count as a request for a login. They have no standard code for that.
+	mayLackLogin bool
 	answer       requests.Answer
 	text         string // the body of the response, or why there was none
 	order        int    // its place in the explorer's log, from 1 on
@@ -41,7 +45,7 @@ func (r Request) Works() bool { return r.Status > 0 && r.Status < http.StatusInt
 
 // Accepted reports whether a handler has done what the request asks for.
 func (r Request) Accepted() bool {
-	return r.Status > 0 && r.Status < http.StatusBadRequest && !r.Diverted
+	return r.Status > 0 && r.Status < http.StatusBadRequest && !r.Diverted && !r.HasErrors
 }
 
 // Writes reports whether the request is accepted, and may have stored something. One that sends the same password for
@@ -71,6 +75,9 @@ func (r Request) fixed() Request {
 
 // NeedsLogin reports whether the request seems to need a login.
 func (r Request) NeedsLogin() bool {
+	if r.HasErrors && r.mayLackLogin {
+		return true
+	}
 	return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden || r.Diverted ||
 		r.Status != 0 && r.Status == r.withoutToken
 }

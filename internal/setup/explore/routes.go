@@ -31,6 +31,7 @@ type explorer struct {
 	opening         []Step
 	statements      []Statement
 	openTransaction string
+	schemas         []Schema
 }
 
 // A lead is what is known of one route.
@@ -102,7 +103,7 @@ func (e *explorer) pursue(wanted func(*lead) bool) {
 }
 
 func (e *explorer) mayImprove(l *lead) bool {
-	isWritten := func(path string) bool { return e.written[routeKey(l.Method, path)] }
+	isWritten := func(path string) bool { return e.written[l.keyFor(path)] }
 	switch {
 	case e.isDone(l.best):
 		return false
@@ -161,7 +162,7 @@ func (e *explorer) try(l *lead) {
 		e.giveName(&best, l.Name)
 	}
 	if best.Changes.Tables != nil {
-		e.written[routeKey(best.Method, best.pattern)] = true
+		e.written[best.key()] = true
 	}
 	l.best = best
 }

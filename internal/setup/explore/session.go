@@ -155,7 +155,9 @@ func (e *explorer) protectedRequests() []Request {
 	for _, l := range e.leads {
 		r := l.result()
 		r.Header = l.Header // a recorded token would take the place of the session's
-		if r.rank() == invalid && !r.mayLogIn() && e.refusesWrongToken(r) {
+		if r.HasErrors && r.Status < http.StatusBadRequest {
+			r.mayLackLogin = true
+		} else if r.rank() == invalid && !r.mayLogIn() && e.refusesWrongToken(r) {
 			r.withoutToken = r.Status
 		}
 		switch {
@@ -201,7 +203,8 @@ func sequences(accounts []Request) (all [][]Request) {
 		for _, second := range accounts {
 			// After the login to a real account, a guess might change its password.
 			sameAccount := first.varies() == second.varies() && (first.Secrets == nil || second.Secrets != nil)
-			if sameAccount && first.Target != second.Target && first.Status < http.StatusBadRequest {
+			sameRoute := first.Target == second.Target && Mutation(first.Body) == Mutation(second.Body)
+			if sameAccount && !sameRoute && first.Status < http.StatusBadRequest && !first.HasErrors {
 				all = append(all, []Request{first, second})
 			}
 		}
@@ -234,7 +237,7 @@ func (e *explorer) takeSteps(c *client, steps []Request) bool {
 		e.execAll()
 	}
 	if !c.sendStep(last, value) {
-		if key := routeKey(last.Method, last.pattern); len(steps) > 1 && e.session.refusals[key].Method == "" {
+		if key := last.key(); len(steps) > 1 && e.session.refusals[key].Method == "" {
 			e.session.refusals[key] = *last
 		}
 		return false
@@ -257,11 +260,18 @@ func (e *explorer) givenCredentials() (all []string) {
 	return distinct(all)
 }
 
+// describesResponse matches the standard headers that say nothing of the client.
+var describesResponse = regexp.MustCompile(
+	`^(Date|Expires|Last-Modified|Server|Vary|Cache-Control|Strict-Transport-Security|(Content|Access-Control)-.*)$`,
+).MatchString
+
 // credentials returns the headers that may show who a client is, after "" for its cookies alone.
 func (e *explorer) credentials(c *client) []string {
 	answer := c.answers[loginName]
 	length := func(path string) int { text, _ := answer.Field(path); return len(text) }
-	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool { return length(path) < minTokenLen })
+	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool {
+		return length(path) < minTokenLen || describesResponse(path)
+	})
 	slices.SortStableFunc(paths, func(a, b string) int { return length(b) - length(a) })
 	all := []string{""}
 	if _, ok := answer.Field("Set-Cookie"); ok { // a jar would keep it for its path
@@ -289,11 +299,54 @@ func (e *explorer) opened(c *client, protected []Request) (opened []Request) {
 		before := r.page
 		isAnswered := c.send(&r, e.newValue()).status != 0
 		isFormDone := r.Diverted && !r.onlyReads() && r.page != before && !r.offersLogin
-		if isAnswered && (!r.NeedsLogin() || isFormDone) {
+		switch {
+		case !isAnswered:
+		case isFormDone, r.Accepted() && !r.NeedsLogin():
+			opened = append(opened, r)
+		case r.NeedsLogin():
+		case !e.ignoresToken(c, r): // it has passed the login, and is refused for another reason
 			opened = append(opened, r)
 		}
 	}
 	return opened
+}
+
+// ignoresToken reports whether a request gets the same refusal if one character of the client's token is wrong. The
+// server then objects to the form of that text, and has not taken it for a token.
+func (e *explorer) ignoresToken(c *client, refused Request) bool {
+	if requests.Needs(strings.Join(c.header, "")) == nil {
+		return false
+	}
+	filled, err := c.answers.Fill(requests.Request{Header: c.header}, requests.Cookies(c.http, refused.Server))
+	if err != nil {
+		return false
+	}
+	forged := refused
+	forged.Header = append(slices.Clip(refused.Header), withOneWrongCharacter(filled.Header[0]))
+	c.send(&forged, e.newValue())
+	return forged.Status == refused.Status && forged.HasErrors == refused.HasErrors
+}
+
+// withOneWrongCharacter keeps the form of a token. It spares the end, whose bits may be padding, and the attributes
+// of a cookie.
+func withOneWrongCharacter(header string) string {
+	const spared = 3
+	token, _, _ := strings.Cut(header, ";")
+	text := []byte(header)
+	for i := len(token) - spared - 1; i >= 0; i-- {
+		for _, class := range []string{"09", "az", "AZ"} {
+			switch first, last := class[0], class[1]; {
+			case text[i] == first:
+				text[i]++
+			case first < text[i] && text[i] <= last:
+				text[i] = first
+			default:
+				continue
+			}
+			return string(text)
+		}
+	}
+	return header
 }
 
 // isLoggedIn reports whether a session still lasts, as far as a GET request can tell.
@@ -308,9 +361,7 @@ func (c *client) isLoggedIn(s *session) bool {
 
 // hasStep reports whether a request has the route of a step.
 func (s *session) hasStep(r Request) bool {
-	return slices.ContainsFunc(s.steps, func(step Request) bool {
-		return routeKey(step.Method, step.pattern) == routeKey(r.Method, r.pattern)
-	})
+	return slices.ContainsFunc(s.steps, func(step Request) bool { return step.key() == r.key() })
 }
 
 // onlyLogsIn reports whether a request is a step of the session that fails without the others, or is for its account.

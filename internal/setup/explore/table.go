@@ -26,7 +26,7 @@ type Table struct {
 	LogsIn bool
 }
 
-// A Row is about one route.
+// A Row is about one route. Each of the user's writes that the test checks has its own.
 type Row struct {
 	Route   string // such as "POST /orders/{id}"
 	Outcome Outcome
@@ -61,7 +61,7 @@ const (
 
 var outcomes = []Outcome{Checked, InSetup, LeftOut, NoChange, Refused, NotServed, Untried}
 
-func (r Request) route() string { return r.Method + " " + withoutQuery(r.pattern) }
+func (r Request) route() string { return routeName(r.Method, r.pattern, r.Body) }
 
 // refusal returns the status and the beginning of the response.
 func (r Request) refusal() string {
@@ -98,7 +98,7 @@ func (c *chooser) table(f *Findings) (t Table) {
 	listed := make(map[string]int)
 	for _, l := range leads {
 		row := rows[l]
-		isListed := func(path string) bool { return listed[routeKey(l.Method, path)] > 0 }
+		isListed := func(path string) bool { return listed[l.keyFor(path)] > 0 }
 		isAbsent := row.Request.Method == ""
 		onlyReads := l.Method == http.MethodGet && !row.Request.FollowsMail()
 		if onlyReads || isAbsent && (l.Source == Example || slices.ContainsFunc(l.Paths, isListed)) {
@@ -108,6 +108,8 @@ func (c *chooser) table(f *Findings) (t Table) {
 		if listed[key] == 0 {
 			t.Routes = append(t.Routes, row)
 			listed[key] = len(t.Routes)
+		} else if l.Source == Answer && row.Outcome == Checked { // one route may do several things
+			t.Routes = append(t.Routes, row)
 		}
 		if first := &t.Routes[listed[key]-1]; l.Source == Example && first.Outcome == Refused {
 			first.Examples = append(first.Examples, row.Request)
@@ -141,12 +143,12 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		if l.Source == Answer {
 			return s.Source == Answer && s.Line == l.Line
 		}
-		isPath := func(path string) bool { return routeKey(l.Method, path) == shapeOf(s.route()) }
+		isPath := func(path string) bool { return l.keyFor(path) == s.key() }
 		return slices.ContainsFunc(l.Paths, isPath) && (r.Method == "" || isPath(r.pattern))
 	})
 	switch {
 	case r.Method == "" && step < 0:
-		row.Route, row.Outcome, row.Request.Line = l.Method+" "+withoutQuery(l.Paths[0]), NotServed, l.Line
+		row.Route, row.Outcome, row.Request.Line = routeName(l.Method, l.Paths[0], l.Body), NotServed, l.Line
 		if !l.tried {
 			row.Outcome = Untried
 		}
@@ -156,7 +158,7 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		row = Row{Route: c.opening[step].route(), Outcome: InSetup, Request: c.opening[step].Request}
 	case !r.Accepted():
 		row.Outcome, row.Message, row.Logged = Refused, r.refusal(), l.logged
-		if second, ok := c.session.refusals[routeKey(r.Method, r.pattern)]; ok && c.session.steps == nil && r.varies() {
+		if second, ok := c.session.refusals[r.key()]; ok && c.session.steps == nil && r.varies() {
 			row.Message = second.refusal() // that is the refusal for an account which exists
 		}
 	case r.isLogin:

@@ -22,7 +22,7 @@ type variant struct {
 func (e *explorer) variants(l *lead, form Route, server string) []variant {
 	e.makeSecondResources(strings.Join(form.Paths, " ") + form.Body)
 	var likely, lastResort []variant
-	for _, body := range []string{e.fillBody(form.Body, nil), form.Body} {
+	for _, body := range []string{e.withOwnID(e.fillBody(form.Body, nil)), form.Body} {
 		for i, path := range form.Paths {
 			r := Request{Server: server, Secrets: form.Secrets, pattern: path}
 			if form.Source != Guessed {

@@ -155,9 +155,10 @@ func (r *Request) setDefault(name, value string) {
 	}
 }
 
-// basic returns the value of Authorization for "name:password". A variable without a value stays visible.
+// basic returns the value of Authorization for "name:password". A variable without a value stays visible, and so does
+// a placeholder, whose account the test's client encodes.
 func basic(account string) string {
-	if Variable.MatchString(account) {
+	if Variable.MatchString(account) || requests.Varies(account) || requests.Needs(account) != nil {
 		return "Basic " + account
 	}
 	return "Basic " + base64.StdEncoding.EncodeToString([]byte(account))

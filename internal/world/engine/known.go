@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -136,7 +137,7 @@ func (s *serialWorld) checkWorking() {
 		return
 	}
 	for _, subject := range s.references.comparison.Subjects {
-		if subject.Problem != "" && s.w.accepted.baseline.Works(subject.Name) {
+		if subject.Problem != "" && slices.ContainsFunc(s.w.accepted.baseline.Requests(), subject.IsCalled) {
 			message := subject.Name + " worked when the baseline was written, but now it " + subject.Problem +
 				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
 			s.w.failWith(&failure{

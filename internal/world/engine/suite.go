@@ -271,6 +271,14 @@ func (o *outcome) referenceOfSuite() *serial.Reference {
 		failure = "it is skipped: " + o.skipReason()
 	}
 	r.Failure = source.Shorten(strings.Join(strings.Fields(w.masking.secrets().Mask(failure)), " "), 300, 0)
+	if script.IsSurvey() {
+		noted := w.integration.serversNoted()
+		r.Unset, r.Unreached = noted.Unset, noted.Unreached
+		// A library may read the test's settings. But libraries look for dozens, and do well without most.
+		if r.Unset == nil && r.Failure != "" && len(r.Requests) == 0 {
+			r.Unset = noted.UnsetForLibraries
+		}
+	}
 	if r.Responses == nil {
 		r.Responses = make([]serial.Response, len(script.Steps))
 	}

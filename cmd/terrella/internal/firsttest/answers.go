@@ -5,6 +5,7 @@ package firsttest
 import (
 	"bufio"
 	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -113,10 +114,21 @@ func readCurl(text string) ([]recording.Request, error) {
 	for i, r := range all {
 		all[i].Target, all[i].Body = restore(r.Target), restore(r.Body)
 		for j, line := range r.Header {
-			r.Header[j] = restore(line)
+			r.Header[j] = restoreHeader(line, restore)
 		}
 	}
 	return all, err
+}
+
+// restoreHeader also finds the placeholders in an account that was encoded for basic authentication.
+func restoreHeader(line string, restore func(string) string) string {
+	const basic = "Authorization: Basic "
+	encoded, isBasic := strings.CutPrefix(line, basic)
+	account, err := base64.StdEncoding.DecodeString(encoded)
+	if isBasic && err == nil && restore(string(account)) != string(account) {
+		line = basic + string(account)
+	}
+	return restore(line)
 }
 
 // with returns the answers and some more. One takes the place of an earlier one that is equal, or has its name.

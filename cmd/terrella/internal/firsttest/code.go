@@ -39,6 +39,8 @@ func (s *stackTest) Requests() (lines []string) {
 			line = fmt.Sprintf("// %s // gets status %d even without faults", line, r.Status)
 		case r.Diverted:
 			line += " // is redirected to another page"
+		case r.HasErrors:
+			line += " // gets errors of GraphQL"
 		case !r.Accepted():
 			line += fmt.Sprint(" // gets status ", r.Status)
 		}

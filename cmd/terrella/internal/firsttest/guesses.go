@@ -39,11 +39,13 @@ var (
 	mayHaveExamples = regexp.MustCompile(`(?i)\.(mdx?|http|rest)$|(^|/)readme[^/]*$|(postman|collection).*\.json$`)
 )
 
-// guessRequests returns the routes of the repository's OpenAPI files and Go source, and then its examples.
+// guessRequests returns the routes of the repository's OpenAPI files, Go source and GraphQL schema, and then its
+// examples.
 func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 	code := make(map[string][]byte)
 	var described, examples []routes.Route
 	var documents [][]byte
+	var schema schemaFiles
 	top := s.Top
 	if s.Files != nil && strings.HasPrefix(top, filepath.Dir(s.Files[0])+string(filepath.Separator)) {
 		top = filepath.Dir(s.Files[0]) // the documents may lie beside the module too
@@ -54,6 +56,8 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 		case strings.Contains("/"+name, "/."), strings.HasSuffix(name, "_test.go"):
 		case path.Ext(name) == ".go":
 			code[name], _ = outside.ReadFile(file, largestSource) // a larger one is generated
+		case isGraphQL.MatchString(name):
+			schema.add(file)
 		case isJSONOrYAML.MatchString(name) && isOpenAPI(name, textOf(file)):
 			text := textOf(file)
 			documents = append(documents, text)
@@ -73,10 +77,13 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 		}
 	})
 	all := slices.Concat(described, routes.FromSource(code), examples[:min(len(examples), maxExamples)])
-	slices.SortStableFunc(all, func(a, b routes.Route) int { return cmp.Compare(a.Source, b.Source) })
-	return explore.Guesses{
-		Routes: all, Usual: usual, Headers: routes.Headers(slices.AppendSeq(documents, maps.Values(code))...),
+	g := explore.Guesses{Usual: usual, Headers: routes.Headers(slices.AppendSeq(documents, maps.Values(code))...)}
+	if schema.isPresent || mentionsGraphQL(code) {
+		g.GraphQLPaths = routes.GraphQLPaths(all)
 	}
+	g.Routes = append(all, routes.FromGraphQL(&schema.Schema, schema.mutationsIn, g.GraphQLPaths)...)
+	slices.SortStableFunc(g.Routes, func(a, b routes.Route) int { return cmp.Compare(a.Source, b.Source) })
+	return g
 }
 
 // isOpenAPI reports whether a file is an OpenAPI document. Unless its name suggests that, it needs paths beside its

@@ -38,6 +38,12 @@ func (s *stackTest) tryRequests(to io.Writer, tc *build.Toolchain, g explore.Gue
 	if err := probe(to); err != nil {
 		return err
 	}
+	if more := newMutations(s.found.Schemas, g.Routes); more != nil {
+		g.Routes = append(g.Routes, more...)
+		if err := probe(to); err != nil {
+			return err
+		}
+	}
 	s.tryToday(to, probe)
 	return nil
 }
