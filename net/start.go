@@ -46,8 +46,8 @@ func (s *start) rejection() hooks.Rejection {
 	if s.conn == nil || s.conn.peer == nil {
 		return hooks.Rejection{Peer: s.peer}
 	}
-	if server := s.conn.peer; server.hungUp && server.hungUpAt-s.at < atOnce {
-		return hooks.Rejection{Peer: s.peer, HungUp: true}
+	if s.conn.dropped && s.conn.droppedAt-s.at < atOnce {
+		return hooks.Rejection{Peer: s.peer, Dropped: true}
 	}
 	return hooks.Rejection{}
 }
@@ -81,9 +81,10 @@ func (c *tcpConn) noteConnected() {
 	}
 }
 
-// noteHangUp is called when the connection is closed. That counts only for the end that does so first.
-func (c *tcpConn) noteHangUp() {
-	if !c.hungUp && !c.ended && c.state == open {
-		c.hungUp, c.hungUpAt = true, c.net.now()
+// noteDropped is called when the peer or a fault ends the connection, which may be nil. That does not count if the
+// program has ended it before.
+func (c *tcpConn) noteDropped() {
+	if c != nil && !c.dropped && !c.closed && !c.shut {
+		c.dropped, c.droppedAt = true, c.net.now()
 	}
 }

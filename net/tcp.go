@@ -93,8 +93,8 @@ type tcpConn struct {
 	ackTimer   task
 	endedFirst bool // the peer's FIN came before ours
 
-	hungUp   bool          // this end was closed before the other
-	hungUpAt time.Duration // when that happened
+	dropped   bool          // the peer or a fault has ended it before the program has
+	droppedAt time.Duration // when that happened
 
 	asked   bool          // the program has written since it last got data
 	askedAt time.Duration // when it last did
@@ -239,6 +239,7 @@ func (c *tcpConn) abort(err syscall.Errno) {
 	if c.listener != nil {
 		c.listener.lost(c)
 	}
+	c.noteDropped()
 	c.state, c.err = aborted, err
 	c.forget()
 	c.wakeAll()
@@ -249,7 +250,7 @@ func (c *tcpConn) abort(err syscall.Errno) {
 
 // vanish ends the connection as a crash of its machine does.
 func (c *tcpConn) vanish() {
-	c.noteHangUp()
+	c.peer.noteDropped()
 	c.closed = true
 	c.abort(0)
 	c.stop()
@@ -279,7 +280,7 @@ func (c *tcpConn) reset(err syscall.Errno) {
 // release closes the connection for the program. What was written is still sent, followed by a FIN.
 // If data was left unread, or the program asked for no lingering, the peer gets a reset instead.
 func (c *tcpConn) release() {
-	c.noteHangUp()
+	c.peer.noteDropped()
 	c.closed = true
 	switch {
 	case c.state == synSent || c.state == synRcvd:

@@ -76,6 +76,13 @@ func TestPanicBeforeTheDatabaseIsUp(t *testing.T) {
 			insistOnDatabase()
 			once(func() { panic(bug) })
 		}},
+		{name: "a bug after its own close", failure: bug, main: func() {
+			time.Sleep(3 * time.Second)
+			c, _ := net.Dial("tcp", "db:5432")
+			c.Close()
+			time.Sleep(time.Second / 2)
+			once(func() { panic(bug) })
+		}},
 		{name: "a bug after a retry", failure: bug, main: func() {
 			for greetDatabase() != nil {
 				time.Sleep(time.Second / 10)

@@ -83,13 +83,14 @@ type mutation struct {
 // resource and changing an old one.
 func (m *mutation) bodies() (all []string) {
 	document := m.document()
+	asBody := func(variables any) string { return encode(map[string]any{"query": document, "variables": variables}) }
 	for _, m.hasOptionalIDs = range []bool{false, true} {
 		m.budget = maxValues
 		variables := make(map[string]any)
 		for name, value := range m.sampleObject(m.Arguments, 0) {
 			variables[variableFor(name)] = value
 		}
-		for _, body := range bodiesOf(map[string]any{"query": document, "variables": variables}) {
+		for _, body := range formsOf(variables, asBody) {
 			if !slices.Contains(all, body) {
 				all = append(all, body)
 			}

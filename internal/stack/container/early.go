@@ -39,7 +39,7 @@ func (c *Container) StartedTooEarly() (yes bool) {
 		switch peer := c.runtime.containerAt(rejection.Peer); {
 		case now.Goroutine != main: // a background task has its own reasons
 		case peer == nil, peer == c: // no restart would help
-		case rejection.HungUp: // a program may do that after a good response, but a database does not
+		case rejection.Dropped: // a program may hang up after a good response, but a database does not
 			yes = peer.Server
 		default:
 			yes = true

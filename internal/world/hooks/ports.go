@@ -45,6 +45,6 @@ type Wait struct {
 // A Rejection is an attempt to reach a peer that has failed.
 type Rejection struct {
 	Peer string // as in a Wait
-	// HungUp says that the peer has accepted the connection, and closed it at once.
-	HungUp bool
+	// Dropped says that the peer has accepted the connection, but that it was closed or reset at once.
+	Dropped bool
 }

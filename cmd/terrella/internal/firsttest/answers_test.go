@@ -3,8 +3,11 @@ package firsttest
 import (
 	"bufio"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/terrella-go/terrella/internal/serial/requests"
 )
 
 func TestKindsOfAnswers(t *testing.T) {
@@ -27,6 +30,22 @@ func TestKindsOfAnswers(t *testing.T) {
 		if !strings.HasPrefix(got, want) {
 			t.Errorf("%s is read as %q; want %q", text, got, want)
 		}
+	}
+}
+
+func TestPlaceholdersInAnAccountStayVisible(t *testing.T) {
+	const want = "Authorization: Basic api:${key.secret}"
+	restore := strings.NewReplacer("_placeholder0_", "${key.secret}").Replace
+	encoded := func(account string) string { return "Authorization: " + requests.EncodeBasic("Basic "+account) }
+	if got := restoreHeader(encoded("api:_placeholder0_"), restore); got != want {
+		t.Errorf("the account of curl's -u becomes %q; want %q", got, want)
+	}
+	if got := restoreHeader(encoded("api:fixed"), restore); got != encoded("api:fixed") {
+		t.Errorf("a fixed account becomes %q", got)
+	}
+	all, err := readAnswers("POST http://api:${key.secret}@localhost/notes {}")
+	if err != nil || !slices.Contains(all[0].Route.Header, want) {
+		t.Errorf("the account of a URL gives %+v and %v; want the header %q", all, err, want)
 	}
 }
 
