@@ -42,7 +42,8 @@ func TestCertificatesVerifyTokens(t *testing.T) {
 	s.ask("/jwks", "", &set)
 	var byID map[string]string
 	s.ask(certificatesPath, "", &byID)
-	token, err := jose.ParseSigned(s.ask(signingPath, "", nil).Body.String(), []jose.SignatureAlgorithm{jose.RS256})
+	signed := s.ask(signingPath, "", nil).Body.String()
+	token, err := jose.ParseSignedCompact(signed, []jose.SignatureAlgorithm{jose.RS256})
 	if err != nil {
 		t.Fatal(err)
 	}
