@@ -48,7 +48,7 @@ var doors = []struct{ why, functions string }{
 			"cmd/terrella/internal/demo.demo cmd/terrella/internal/firsttest.writeFirstTest " +
 			"cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
 			"cmd/terrella/internal/firsttest.stackTest.startPrograms " +
-			"cmd/terrella/internal/firsttest.stackTest.probeFiles " +
+			"cmd/terrella/internal/firsttest.stackTest.probeFiles cmd/terrella/internal/firsttest.writeClusterTest " +
 			"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/firsttest.packageName " +
 			"cmd/terrella/internal/firsttest.withFreeNames cmd/terrella/internal/firsttest.listenPort " +
 			"internal/base/github.AppendSummary internal/search/runner.appendLine"},

@@ -1,6 +1,7 @@
 // Package firsttest has the subcommand init, which writes a first test.
 //
-// The test of one package is a template (init.go). That of a stack takes several steps, which steps.go goes through:
+// The test of one package is a template (init.go), and so is the test of a cluster (cluster.go, nodes.go). That of a
+// stack takes several steps, which steps.go goes through:
 //
 //  1. Package planner works out how the stack starts (plan.go).
 //  2. Worlds without faults show whether it does (start.go, attempt.go).

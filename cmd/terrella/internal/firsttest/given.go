@@ -15,6 +15,7 @@ type given struct {
 	options           []stackplan.Option
 	fakes             []fake
 	answers           answers
+	cluster           clusterFlags
 
 	args     []string // of the command, without --with, --try, --plan and --json
 	onlyPlan bool

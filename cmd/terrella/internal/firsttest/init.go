@@ -36,7 +36,7 @@ func InitCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "init [directory] [compose file]...",
-		Short: "Write a first simulation test for a package or a compose file",
+		Short: "Write a first simulation test for a package, a cluster or a compose file",
 		Long: `Init writes a first simulation test in a directory (default "."). The test runs its worlds on all
 cores.
 
@@ -47,6 +47,12 @@ The test depends on what init finds:
   package main    it runs the program on three nodes under random faults, while two clients send
                   requests and a checker judges the responses
   a library       it has several goroutines use one value at the same time
+
+With --node, init writes the test of a replicated key-value store instead. It starts the nodes, injects
+random faults, and checks that reads and writes are linearizable. The flag has names, a colon, and a
+command: any variables, a main package, and its arguments. In those, $name stands for the name of a
+node, which is its host name, and $number for its position from 1 on. Repeat the flag for nodes with
+other commands.
 
 Init looks for compose files in the directory. If that has no Go code or is the root of its module,
 it looks in the whole module. For a directory without code, it then looks above the module too. It
@@ -84,6 +90,7 @@ Exit codes:
   2  the arguments are wrong, or the file already exists
   3  a file can't be written, go mod tidy failed, or the test can't be built`,
 		Example: `  terrella init
+  terrella init e2e --node 'a,b,c: ./cmd/kv -name=$name -peers=a,b,c' --keys :8080/kv/
   terrella init e2e --plan
   terrella init e2e deploy/compose.dev.yaml
   terrella init e2e --try 'curl localhost:8080/orders -d sku=mug'
@@ -135,6 +142,7 @@ Exit codes:
 		"give the stack an `option` of package compose, or a fake of package services, written as Go code")
 	cmd.Flags().StringArrayVar(&tries, "try", nil,
 		"try an `answer` for a refused route, and add it to the test: a curl command, or SQL that prepares the data")
+	input.cluster.addTo(cmd)
 	console.WithJSON(cmd, &result)
 	return cmd
 }
@@ -194,6 +202,9 @@ func initialize(to io.Writer, input given, result *initialized) error {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return console.Environment(err)
+	}
+	if input.cluster.isSet() {
+		return writeClusterTest(to, input, abs, result)
 	}
 	stack := findStack(abs, input.files)
 	if err := input.checkFlags(stack); err != nil {
