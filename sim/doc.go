@@ -53,7 +53,7 @@
 //   - [github.com/terrella-go/terrella/sim/prop] has assertions and failpoints for production code.
 //
 // The manual says what a program finds on a node, lists all faults, and explains what a world controls. It begins
-// at https://github.com/terrella-go/terrella/blob/main/docs/README.md.
+// at https://github.com/terrella-go/terrella/blob/main/README.md.
 //
 // # Flags
 //

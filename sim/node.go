@@ -36,7 +36,7 @@ func (w *World) Program(name string, main func(), args ...string) *Node {
 // "example.com/tool@v1.2.3" is a release, as for go install. Each has the libraries of its own go.mod.
 //
 // The first time that a test asks for a program, the test binary is linked with it, and all its tests start again.
-// Later runs have it at once. See https://github.com/terrella-go/terrella/blob/main/docs/stacks.md.
+// Later runs have it at once. See https://github.com/terrella-go/terrella/blob/main/docs/programs.md.
 func (w *World) Main(name, program string, args ...string) *Node {
 	return nodeOf(w.engine.Main(name, program, args...))
 }

@@ -18,7 +18,7 @@ import (
 // Image adds a node that runs a container image, such as "rabbitmq:3.13", and returns when that has come up. The
 // image's files are the node's root file system, and what it writes goes to the node's disk. It needs no Docker,
 // but `terrella pull` has to put the image into the cache first. It needs Linux; see
-// https://github.com/terrella-go/terrella/blob/main/docs/images.md.
+// https://github.com/terrella-go/terrella/blob/main/docs/stacks.md.
 //
 // The node has come up when the image's health check succeeds. Without one, it has to listen on its [Port], or on the
 // ports that the image exposes. If it never does, the world fails at its end. Image takes the options [Variable],

@@ -122,7 +122,7 @@ func standbys(name string, count int, synchronous bool) Option {
 
 // Platform says what runs PostgreSQL or Redis in production. That decides how long a failover takes, what becomes
 // of open connections and of the server's name, and which commits survive. The page
-// https://github.com/terrella-go/terrella/blob/main/docs/failovers.md has the table, with its sources.
+// https://github.com/terrella-go/terrella/blob/main/sim/services/README.md has the table, with its sources.
 //
 // The platforms of PostgreSQL are "rds-multi-az", "aurora", "cloud-sql" and "patroni". Those of Redis
 // are "elasticache", "sentinel" and "plain-redis". The server gets one standby, unless [Standbys] or

@@ -117,7 +117,7 @@ func MariaDB(w *sim.World, name string, options ...Option) *Server {
 // stands for a replicated cluster, so it keeps what it has acknowledged with acks=all.
 //
 // [Setting] takes the common settings of a broker, such as min.insync.replicas and num.partitions. The page
-// https://github.com/terrella-go/terrella/blob/main/docs/servers/kafka.md lists them. With
+// https://github.com/terrella-go/terrella/blob/main/sim/services/README.md lists them. With
 // Setting("fsync", "false") a power failure can lose any recent write, however many brokers have it.
 func Kafka(w *sim.World, name string, options ...Option) *Server {
 	return serverOf(kafka.Start(w, name, listOf(options)))

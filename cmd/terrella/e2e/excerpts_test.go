@@ -10,7 +10,7 @@ import (
 
 // The code that a page takes from a file is what that file has today.
 func TestReadmeExcerpts(t *testing.T) {
-	for _, name := range pages {
+	for _, name := range append([]string{"docs/checking.md", "docs/serial.md"}, pages...) {
 		for _, b := range blocks(fromCheckout(t, name)) {
 			file, ok := strings.CutPrefix(b.arg, "from=")
 			if ok && !strings.Contains(strings.ReplaceAll(fromCheckout(t, file), "\n\t", "\n"), "\n"+b.text) {
@@ -20,22 +20,22 @@ func TestReadmeExcerpts(t *testing.T) {
 	}
 }
 
-// Each quote in the README follows a command that the tutorial runs, so the README need not run it again.
+// Each quote in the README follows a command that a tutorial runs, so the README need not run it again.
 func TestReadmeShowsTheCommandsOfItsQuotes(t *testing.T) {
-	steps := blocks(fromCheckout(t, tutorial))
+	steps := blocks(textOfTutorials(t))
 	var previous block
 	quotes := 0
 	for _, b := range blocks(fromCheckout(t, "README.md")) {
 		if b.kind == "quote" {
 			quotes++
 			if !slices.ContainsFunc(steps, func(s block) bool { return s.kind == "sh" && s.text == previous.text }) {
-				t.Errorf("README.md:%d: this quote follows no command of %s", b.line, tutorial)
+				t.Errorf("README.md:%d: this quote follows no command of a tutorial", b.line)
 			}
 		}
 		previous = b
 	}
 	if quotes == 0 {
-		t.Errorf("README.md quotes nothing from %s", tutorial)
+		t.Error("README.md quotes nothing from the tutorials")
 	}
 }
 

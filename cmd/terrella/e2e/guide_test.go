@@ -20,18 +20,22 @@ git add -A
 git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm "The shop"`, 0, 0)
 }
 
-// quote returns the part of the tutorial's output that a block names.
+func textOfTutorials(t *testing.T) (text string) {
+	t.Helper()
+	for _, name := range tutorials {
+		text += fromCheckout(t, name)
+	}
+	return text
+}
+
+// quote returns the part of a tutorial's output that a block names.
 func (r *reader) quote(t *testing.T, b block) string {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(host.checkout, tutorial))
-	if err != nil {
-		t.Fatal(err)
-	}
 	unindent := strings.NewReplacer("\n        ", "\n", "\n\t\t", "\n") // reports have spaces, and code has tabs
-	shown := reader{temp: r.temp, output: unindent.Replace(string(data))}
+	shown := reader{temp: r.temp, output: unindent.Replace(textOfTutorials(t))}
 	now, ok := shown.compare(b.text, b.arg)
 	if !ok || now != b.text && !*update {
-		t.Errorf("line %d: %s shows another report; -update quotes it anew:\n%s", b.line, tutorial, now)
+		t.Errorf("line %d: the tutorials show another report; -update quotes it anew:\n%s", b.line, now)
 		return b.text
 	}
 	return now

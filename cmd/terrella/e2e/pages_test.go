@@ -16,10 +16,13 @@ import (
 var update = flag.Bool("update", false, "write into the pages what their commands print now")
 
 // pages are those whose commands are run, in order, in a new folder for each page.
-var pages = []string{guide, tutorial, "README.md", "docs/recipes.md"}
+var pages = slices.Concat(tutorials, []string{guide, "README.md", "docs/recipes.md"})
 
-// tutorial is the page that the README quotes, so it has to be updated before the README.
-const tutorial = "docs/tutorial.md"
+// tutorials are the pages that the README quotes, so they have to be updated before the README.
+var tutorials = []string{"docs/cluster.md", "docs/tutorial.md"}
+
+// directories are the names that the pages give to the directories in which their commands run.
+var directories = map[string]string{"cluster.md": "kv", "tutorial.md": "invoices", "recipes.md": "recipes"}
 
 // guide is the page whose commands run in a copy of examples/stack.
 const guide = "docs/debugging.md"
@@ -29,8 +32,9 @@ const guide = "docs/debugging.md"
 //	sh, sh exit=1   commands to run, and how the last one exits
 //	text            what the commands before it print, or a part of that
 //	text A ... B    the part from a line that holds A to the next one that holds B
-//	quote A ... B   the same of what the tutorial shows, without its indentation
+//	quote A ... B   the same of what a tutorial shows, without its indentation
 //	go FILE         a file to write; the same for yaml, sql and dotenv
+//	yaml WORKFLOW   a file in .github/workflows, whose steps that call terrella are run too
 //	go from=FILE    a part of a file of the repository, without its indentation; see TestReadmeExcerpts
 //	diff FILE       lines to replace in a file
 //
@@ -76,9 +80,6 @@ func TestReadme(t *testing.T) {
 			r := newReader(t, filepath.Base(name))
 			page, outputs := string(data), 0
 			for _, b := range blocks(page) {
-				if outputs > 0 && testing.Short() && !*update {
-					t.Skip("long: the demo has run; the rest of the page builds a module and explains its failure")
-				}
 				if b.kind == "text" {
 					outputs++
 				}
@@ -109,7 +110,7 @@ type reader struct {
 
 func newReader(t *testing.T, page string) *reader {
 	r := &reader{temp: t.TempDir(), once: page != "README.md"}
-	r.dir = filepath.Join(r.temp, map[string]string{"README.md": "account", "tutorial.md": "invoices", "recipes.md": "recipes"}[page])
+	r.dir = filepath.Join(r.temp, directories[page])
 	if err := os.MkdirAll(r.dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
@@ -153,6 +154,9 @@ func (r *reader) follow(t *testing.T, b block) string {
 	case b.kind == "quote":
 		return r.quote(t, b)
 	case strings.HasPrefix(b.arg, "from="): // TestReadmeExcerpts compares it
+	case b.kind == "yaml" && strings.HasPrefix(b.arg, ".github/workflows/"):
+		write(t, file, b.text)
+		r.runWorkflow(t, b)
 	case slices.Contains([]string{"go", "yaml", "sql", "dotenv"}, b.kind) && b.arg != "":
 		write(t, file, b.text)
 	case b.kind == "diff" && b.arg != "":
@@ -211,6 +215,23 @@ func (r *reader) run(t *testing.T, script string, want, line int) {
 		t.Fatalf("line %d: %s: exit code %d, want %d\n%s%s", line, script, code, want, out, stderr.String())
 	}
 	r.output = r.inWords(string(out))
+}
+
+// terrellaStep matches a step of a workflow that calls Terrella. The other steps prepare a machine of GitHub.
+var terrellaStep = regexp.MustCompile(`(?m)^ *- run: (go tool terrella .*)$`)
+
+// runWorkflow runs the steps of a workflow that call Terrella, without the variables of terrella env, as CI would.
+func (r *reader) runWorkflow(t *testing.T, b block) {
+	t.Helper()
+	steps := terrellaStep.FindAllStringSubmatch(b.text, -1)
+	if steps == nil {
+		t.Fatalf("line %d: no step of the workflow calls go tool terrella", b.line)
+	}
+	ci := *r
+	ci.once = false
+	for _, step := range steps {
+		ci.run(t, step[1], 0, b.line)
+	}
 }
 
 // paste runs the last line of a report that the page shows: the same failure has to be there again.

@@ -1,4 +1,4 @@
-// Package copies tests the examples that docs/examples.md offers for copying. They can't import package planted, as
+// Package copies tests the examples that examples/README.md offers for copying. They can't import package planted, as
 // the other examples do, so the tests that need that package are here.
 package copies
 

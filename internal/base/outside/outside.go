@@ -1,7 +1,7 @@
 // Package outside is the door for what others have written: failure files of pull requests, folders
 // that come from a CI cache, messages of other machines. It reads no more than a limit, opens files
 // only inside the folders that the user has given, says which form names have, and makes texts
-// harmless to terminals and to whatever reads a log. docs/security.md says who is trusted with what.
+// harmless to terminals and to whatever reads a log. docs/fuzzing.md says who is trusted with what.
 package outside
 
 import (

@@ -1,6 +1,6 @@
 // Package stored reads and writes the JSON files that users keep from one release to the next.
 // A reader accepts members that a later release has added, and a writer puts them back.
-// docs/formats.md lists the formats.
+// README.md in this directory lists the formats.
 package stored
 
 import (

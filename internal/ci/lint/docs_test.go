@@ -10,11 +10,16 @@ import (
 	"unicode"
 )
 
-// readPages returns the documentation by its file names: the pages in the repository's root and below docs.
+// readPages returns the documentation by its file names: the pages in the repository's root and below docs, and those
+// of the packages to which the manual leaves its details.
 func readPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := make(map[string]string)
-	for _, dir := range []string{"", "docs", "docs/servers", "docs/evidence"} {
+	for _, dir := range []string{
+		"", "docs", "docs/servers", "docs/evidence", "examples", "examples/real", "mcp", "nats", "sim/compose",
+		"sim/services", "cmd/terrella/internal/firsttest", "internal/base/stored", "internal/report", "internal/serial",
+		"internal/world", "internal/world/machine", "test/finding",
+	} {
 		names, err := filepath.Glob(filepath.Join(checkout, dir, "*.md"))
 		if err != nil {
 			t.Fatal(err)
@@ -107,9 +112,9 @@ func TestIndexes(t *testing.T) {
 		t.Errorf("README.md has %d words; want at most 1,300", n)
 	}
 	indexes := map[string]string{
-		"docs":          "docs/README.md",
+		"docs":          "README.md",
 		"docs/servers":  "docs/servers.md",
-		"docs/evidence": "docs/evidence/README.md",
+		"docs/evidence": "README.md",
 	}
 	for name := range pages {
 		index, ok := indexes[path.Dir(name)]
@@ -123,8 +128,8 @@ func TestIndexes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, e := range examples {
-		if e.IsDir() && e.Name() != "internal" && !strings.Contains(pages["docs/examples.md"], "(../examples/"+e.Name()+")") {
-			t.Errorf("docs/examples.md does not name %s", e.Name())
+		if e.IsDir() && e.Name() != "internal" && !strings.Contains(pages["examples/README.md"], "("+e.Name()+")") {
+			t.Errorf("examples/README.md does not name %s", e.Name())
 		}
 	}
 }

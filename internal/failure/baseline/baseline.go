@@ -1,5 +1,5 @@
 // Package baseline has the file in which a test keeps its known failures, so that it fails only for new
-// ones. docs/formats.md describes the format.
+// ones. internal/base/stored/README.md describes the format.
 //
 // People review the file, write comments into it, and merge it. So it is made of plain lines in a stable order, and an
 // update changes only the lines that have to change.

@@ -35,7 +35,7 @@ func (known choiceOfC) of(c plan.Case) []control.Program {
 func (p *program) warnOfC(w *World) {
 	for _, path := range w.containers.Builds().RanWithC {
 		text := path + " needs C, so it runs as a real program. Races between its goroutines are not searched for, " +
-			"the panics from which it recovers are not seen, and reports don't quote its code; see docs/stacks.md"
+			"the panics from which it recovers are not seen, and reports don't quote its code; see docs/programs.md"
 		p.warnOnce("C in "+path, text)
 	}
 }

@@ -33,7 +33,7 @@ var (
 var workloadKinds = []Kind{{
 	Name: load, Victims: Name, Setting: true, Params: []string{slowPace.Key, serversInTurn.Key, retiringKeys.Key},
 	Example: "load pace=slow servers=in-turn keys=retiring",
-	Does: "the clients of [`workload.Run`](workloads.md#checkups-probes-and-loads) rest longer, " +
+	Does: "the clients of [`workload.Run`](checking.md#checkups-probes-and-loads) rest longer, " +
 		"use one server at a time, or keep moving on to new keys",
 	Begins: "the clients have another load",
 }}

@@ -70,14 +70,14 @@ func startServer(t *testing.T, o *server.Options) string {
 // The configuration that the documentation recommends lets in those who have a certificate and a
 // password, and nobody else.
 func TestRecommendedServer(t *testing.T) {
-	doc, err := os.ReadFile("../../../docs/fleet.md")
+	doc, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, config, ok := strings.Cut(string(doc), "```nats\n")
 	config, _, ended := strings.Cut(config, "```")
 	if !ok || !ended {
-		t.Fatal("there is no configuration of a server in docs/fleet.md")
+		t.Fatal("there is no configuration of a server in nats/README.md")
 	}
 	dir := t.TempDir()
 	certificates(t, dir, "server", "client")

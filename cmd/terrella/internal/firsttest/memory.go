@@ -27,7 +27,7 @@ import (
 const memorySchema = 1
 
 // A memory is what init knows of a test that it has written. It is stored as answers.json, so the JSON names of its
-// fields, and of the types in them, must not change. See docs/formats.md.
+// fields, and of the types in them, must not change. See internal/base/stored/README.md.
 type memory struct {
 	Schema int    `json:"schema"`
 	Text   string `json:"Text"` // of the test

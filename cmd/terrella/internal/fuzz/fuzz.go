@@ -139,7 +139,7 @@ Exit codes:
 		"run only this job's `share` of the worlds, such as 3/16 (default: taken from the CI system)")
 	flags.StringVar(&f.nats, "nats", "",
 		"share the work with other machines through the NATS server at this `URL`, or start a server if the value "+
-			"is embedded; see docs/fleet.md")
+			"is embedded; see nats/README.md")
 	flags.StringVar(&f.campaign, "campaign", "terrella", "the `name` of the campaign to start or join, with --nats")
 	flags.StringVar(&f.folder, "out", "terrella-fuzz", "save failures in this `directory`")
 	flags.StringVar(&f.memory, "memory", "2GiB", "replace a worker whose memory exceeds this `size`, such as 512MiB")

@@ -28,7 +28,7 @@ func MCPCommand() *cobra.Command {
 		Short: "Run a Model Context Protocol server for coding agents",
 		Long: `Mcp lets a coding agent run your tests, examine their failures and check its fixes. It speaks the
 Model Context Protocol over standard input and output, and offers the tools plan, requests, test,
-fuzz, explain, events, follow, state, exec, print and verify. See docs/agents.md for how to add it
+fuzz, explain, events, follow, state, exec, print and verify. See mcp/README.md for how to add it
 to a client.
 
 The server is compiled when it first starts, which takes some seconds. It exits when its input ends.`,

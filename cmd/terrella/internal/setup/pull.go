@@ -59,7 +59,7 @@ Terrella's cache. Tests then run them without Docker, and without a network.
 
 It takes each image from the first of these that has it: your local Docker or Podman, the registry
 mirrors in Docker's daemon.json, and the image's registry, with the credentials of docker login. Pull
-again to follow a tag that has moved. See docs/images.md for CI and for the limits.
+again to follow a tag that has moved. See docs/stacks.md for CI and for the limits.
 
 With --built, it takes the images of your own services instead, which docker compose build or Podman
 has made. A service then runs on the files of its image, with today's source in the place of its Go
