@@ -1,7 +1,7 @@
 // Terrella runs Go tests in simulated worlds, on a runtime patched for determinism.
 //
 //	terrella demo      watch Terrella find, minimize and explain a bug
-//	terrella init      write a first simulation test for a package or a compose file
+//	terrella init      write a first simulation test for a package, a cluster or a compose file
 //	terrella test      run go test with the patched runtime
 //	terrella fuzz      search many worlds for failures, on all cores
 //	terrella flaky     find flaky tests by running your existing tests in worlds

@@ -3,6 +3,7 @@ package e2e
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,12 +14,16 @@ func TestReadmeExcerpts(t *testing.T) {
 	for _, name := range append([]string{"docs/checking.md", "docs/serial.md"}, pages...) {
 		for _, b := range blocks(fromCheckout(t, name)) {
 			file, ok := strings.CutPrefix(b.arg, "from=")
-			if ok && !strings.Contains(strings.ReplaceAll(fromCheckout(t, file), "\n\t", "\n"), "\n"+b.text) {
+			if ok && !strings.Contains(unindented(fromCheckout(t, file)), unindented("\n"+b.text)) {
 				t.Errorf("%s:%d: %s does not have this code; copy it from there again", name, b.line, file)
 			}
 		}
 	}
 }
+
+var indentation = regexp.MustCompile(`\n\t+`)
+
+func unindented(code string) string { return indentation.ReplaceAllString(code, "\n") }
 
 // Each quote in the README follows a command that a tutorial runs, so the README need not run it again.
 func TestReadmeShowsTheCommandsOfItsQuotes(t *testing.T) {
