@@ -70,13 +70,16 @@ jobs:
           path: ~/.cache/terrella/sweeps
           key: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: terrella-sweeps-${{ runner.os }}-${{ runner.arch }}-
-      # A sweep begins with the requests whose code has changed, and checks the deploy from the branch that the pull request
-      # goes into. Each new finding gets an annotation at its line.
+      # A sweep begins with the requests whose code has changed. Each new finding gets an annotation at its line.
       - name: Test
         run: |
           cd "$MODULE"
-          export TERRELLA_SINCE=HEAD^1 TERRELLA_DEPLOYFROM=HEAD^1
-          TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
+          TERRELLA_SINCE=HEAD^1 TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
+      # The deploy has a step of its own, since a test binary with another old release can't reuse any world.
+      - name: Check the deploy
+        run: |
+          cd "$MODULE"
+          TERRELLA_DEPLOYFROM=HEAD^1 TERRELLA_PART=deploy go tool terrella test -timeout 15m ./...
       - uses: actions/cache/save@v6
         if: always()
         with:

@@ -22,6 +22,7 @@ func (s *testSearch) newScenarios() *sweep.Scenarios {
 	source := &sweep.Scenarios{Seed: s.first.Seed, Faults: s.options.Sweep, OutOfTime: s.host.outOfTime}
 	source.Prunes, source.Known = s.options.Prune, s.baseline.Findings()
 	source.Shard, source.Shards = s.options.Shard.Number, s.options.Shard.Count
+	source.OnlyDeploy = s.options.Shard.OnlyDeploy
 	if s.options.Seed == nil {
 		source.Seed++ // so that the seed in a report tells the sweep from the first storm
 	}

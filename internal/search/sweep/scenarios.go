@@ -30,6 +30,8 @@ type Scenarios struct {
 	Known []plan.Anomaly
 	// Shard, from 1, chooses one of some Shards. With at most one of those, the whole sweep runs.
 	Shard, Shards int
+	// OnlyDeploy leaves out all scenarios without a rollout.
+	OnlyDeploy bool
 	// Budget is counted as results.Outcome.CostInSweep does it. With 0 there is no limit, and even the worlds run
 	// that are otherwise left to a campaign.
 	Budget time.Duration
@@ -71,6 +73,9 @@ func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 		requests.chooseFirst, requests.quiet = s.First, s.Prunes && !s.hasTests()
 		requests.findings = s.Known
 		requests.keepShard(s.Shard, s.Shards)
+		if s.OnlyDeploy {
+			requests.keepDeploy()
+		}
 		s.planner = planner{depth: max(s.Faults, 2), requests: requests}
 		s.planner.enqueue(requests.start())
 		s.begun = make(map[string]bool)
@@ -158,6 +163,9 @@ func (s *Scenarios) Summary() string {
 	var left []string
 	if s.Shards > 1 {
 		left = append(left, fmt.Sprintf("all parts of the sweep but %d/%d", s.Shard, s.Shards))
+	}
+	if s.OnlyDeploy {
+		left = append(left, "all worlds without a deploy")
 	}
 	if more := "at least " + source.Count(s.planned-s.ran, "world"); s.timedOut {
 		left = append(left, more+" beyond its -timeout")

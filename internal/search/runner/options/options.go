@@ -69,21 +69,27 @@ type Options struct {
 }
 
 // A Shard is the part with a Number, from 1, of some Count. The zero Shard is the whole.
-type Shard struct{ Number, Count int }
+type Shard struct {
+	Number, Count int
+	// OnlyDeploy chooses the worlds of the deploy instead.
+	OnlyDeploy bool
+}
 
 // IsPart reports whether there are other shards.
-func (s Shard) IsPart() bool { return s.Count > 1 }
-
-func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number, s.Count) }
+func (s Shard) IsPart() bool { return s.Count > 1 || s.OnlyDeploy }
 
 func (o *Options) readShard(text string) error {
+	if text == "deploy" {
+		o.Shard = Shard{OnlyDeploy: true}
+		return nil
+	}
 	number, count, _ := strings.Cut(text, "/")
 	n, numberErr := strconv.Atoi(number)
 	all, countErr := strconv.Atoi(count)
 	if numberErr != nil || countErr != nil || n < 1 || n > all {
-		return fmt.Errorf("%q is no part; want one from 1/4 to 4/4 if there are four", text)
+		return fmt.Errorf("%q is no part; want one from 1/4 to 4/4 if there are four, or deploy", text)
 	}
-	o.Shard = Shard{n, all}
+	o.Shard = Shard{Number: n, Count: all}
 	return nil
 }
 
@@ -134,7 +140,8 @@ func (o *Options) Register() error {
 		"have the sweep of workload.Serial leave out the races that have no conflict, the endings that an equal world "+
 			"has passed, and the housekeeping of servers; with -sim.prune=false, it runs all of that")
 	flag.Func("sim.part",
-		"run only this `part` of the sweep of workload.Serial, such as 2/4 for the second of four CI jobs", o.readShard)
+		"run only this `part` of the sweep of workload.Serial, such as 2/4 for the second of four CI jobs, or deploy "+
+			"for the worlds of the deploy", o.readShard)
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.Func("sim.baseline",
