@@ -2,6 +2,7 @@ package serial
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -153,6 +154,41 @@ func isShared(work, fromServer, fromWorker []compare.Difference) bool {
 	isWork := func(d compare.Difference) bool { return touches(d, work) }
 	return slices.ContainsFunc(fromServer, isStored) && slices.ContainsFunc(fromWorker, isStored) &&
 		!slices.ContainsFunc(fromServer, isMoreThanWork) && !slices.ContainsFunc(fromWorker, isWork)
+}
+
+// fallingBack returns an order if the old release has written a row too late for a backfill, and the new one is seen to
+// do without that: a GET request asks for each column that is left empty, and shows the row as it should be.
+func (j *judge) fallingBack(got state.Changes, diff comparison) *order {
+	sc := j.history.Scenario
+	if j.history.Queried == nil || !slices.Contains(sc.upgrades, UpgradeLast) {
+		return nil
+	}
+	before := j.reference(deployed(sc, UpgradeLast)).BeforeUpgrade
+	isShown := func(word string) bool { return holds(j.withoutIgnored(before.Only(state.Read)), word) }
+	if j.missing != nil || !slices.ContainsFunc(j.wordsSent(sc, j.reference(deployed(sc, UpgradeLast))), isShown) {
+		return nil
+	}
+	isOther := func(d compare.Difference) bool {
+		isUnexplained := func(column string) bool {
+			_, isFilled := d.Got.Raw.Value(column)
+			return isFilled || hasColumn(before, d.Table(), column) || !slices.Contains(j.history.Queried, strings.ToLower(column))
+		}
+		return d.Table().Origin != state.Stored || d.Columns == nil || slices.ContainsFunc(d.Columns, isUnexplained)
+	}
+	for _, o := range j.allowed {
+		if o.script.Upgrade == UpgradeLast && !slices.ContainsFunc(diff(got, o), isOther) {
+			return &o
+		}
+	}
+	return nil
+}
+
+// hasColumn reports whether a reading has written a value to a column of a table.
+func hasColumn(reading state.Changes, table *state.Delta, column string) bool {
+	return slices.ContainsFunc(reading, func(d *state.Delta) bool {
+		_, has := slices.Concat(d.Written()...).Value(column)
+		return has && d.ID() == table.ID()
+	})
 }
 
 // deployFindings returns what is wrong with a deploy apart from the effect of its request.

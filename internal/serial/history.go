@@ -31,6 +31,8 @@ type History struct {
 	LostLogin bool
 	// Results has the results of the GET requests at the very end, if a verdict has asked for them.
 	Results state.Changes
+	// Queried has the words that programs have sent to servers for the GET requests during a deploy, in lower case.
+	Queried []string `json:",omitempty"`
 	// Retry is nil unless a client has sent its failed request again in the very end.
 	Retry *Retry
 }

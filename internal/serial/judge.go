@@ -211,6 +211,9 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 	if o := j.sharing(got, diff); o != nil {
 		return o
 	}
+	if o := j.fallingBack(got, diff); o != nil {
+		return o
+	}
 	return j.shuffling(got, diff)
 }
 

@@ -46,6 +46,7 @@ func (s *Spec) lossesOfMigration(sc *Scenario) []Finding {
 		m.lostEffects(s.withoutIgnored(idle.BeforeUpgrade), s.withoutIgnored(idle.Changes[AfterSteps])),
 		m.lostWords(s.wordsSent(sc, inOld)),
 		m.changedResults(),
+		lostSequences(inOld.Lagging, inNew.Lagging),
 	)
 	if losses == nil {
 		return nil
@@ -117,6 +118,18 @@ func (m migration) changedResults() (losses []loss) {
 		sentence := fmt.Sprintf("%s returns %s for %s than either release does alone", d.Table().Name, what, m.request)
 		d.Columns = slices.Concat(columns) // nil without any
 		losses = append(losses, loss{differences([]compare.Difference{d}), sentence})
+	}
+	return losses
+}
+
+// lostSequences returns the columns whose rows the upgrade has copied without moving their sequence. No request shows
+// that, since the ids of the old release have a range of their own.
+func lostSequences(migrated, fresh []string) (losses []loss) {
+	for _, column := range migrated {
+		if !slices.Contains(fresh, column) {
+			sentence := "the sequence of " + column + " is behind its rows, so later inserts will fail"
+			losses = append(losses, loss{[]plan.Difference{{How: plan.Column, Where: plan.StableName(column)}}, sentence})
+		}
 	}
 	return losses
 }

@@ -52,6 +52,21 @@ func (l *lister) addRollouts(t *trial) {
 	}
 }
 
+// addMigrationOfAll adds a scenario whose migration meets the data of all writes together.
+func (l *lister) addMigrationOfAll() {
+	if l.Deploy == nil || l.Deploy.Nodes == nil {
+		return
+	}
+	working := slices.DeleteFunc(l.writes(), func(action int) bool { return !l.profile.best(action).works() })
+	if len(working) < 2 {
+		return
+	}
+	last := l.profile.best(working[len(working)-1])
+	if setup := union(last.setup, working[:len(working)-1]); len(setup) > len(last.setup) {
+		l.addRollout(plan.Rollout{}, setup, l.send(last.action, plan.Afterwards))
+	}
+}
+
 func (l *lister) addRollout(rollout plan.Rollout, setup []int, steps ...plan.Step) {
 	rollout.From = l.Deploy.From
 	listed := l.describe(results.Deploy, results.SameRows, setup, steps...)
@@ -70,7 +85,7 @@ func (d *Deploy) relay() (plan.Rollout, bool) {
 	return plan.Rollout{Rollback: plan.BeforeRequest}, d.RollsBack && lasting(d.Nodes) > 0
 }
 
-// rollouts returns the stages for a write whose work takes some time. The sweep adds each further interrupt once a
+// rollouts returns the stages for a write whose work takes some time. The sweep adds each further commit once a
 // world has come to the one before.
 func (d *Deploy) rollouts(settle time.Duration) []plan.Rollout {
 	all := slices.Concat(d.handovers(settle, ""), d.mixedRollouts())
@@ -89,6 +104,7 @@ func (d *Deploy) handovers(settle time.Duration, rollback plan.Rollback) (all []
 	for stopped := range max(lasting(d.Nodes), 1) {
 		all = append(all, plan.Rollout{Stopped: stopped, Rollback: rollback})
 	}
+	all = append(all, plan.Rollout{Handover: 1, Rollback: rollback})
 	// A worker in the server's own process may get to the work while that shuts down, unless it has just had a round.
 	const moments = 8
 	for i := 1; i < moments && settle > settleTimes[0]; i++ {

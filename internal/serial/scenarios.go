@@ -215,6 +215,7 @@ func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
 				l.addRollouts(t)
 			}
 		}
+		l.addMigrationOfAll()
 		return l.list
 	})
 }

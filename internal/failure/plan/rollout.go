@@ -35,6 +35,9 @@ type Rollout struct {
 	Rollback Rollback `json:"rollback,omitempty"`
 	// Interrupt is the commit of the upgrade, from 1, after which its node is killed. The request is done by then.
 	Interrupt int `json:"interrupt,omitempty"`
+	// Handover is the commit of the request's later work, from 1, after which all nodes are told to stop. The other
+	// release has to finish that work.
+	Handover int `json:"handover,omitempty"`
 }
 
 // A Release is one of the two in a deploy.
@@ -62,6 +65,17 @@ func (r *Rollout) Commit() string {
 		return ""
 	}
 	return r.From
+}
+
+// Next returns the rollout that goes one commit further, if there is one.
+func (r Rollout) Next() (_ Rollout, ok bool) {
+	const maxHandovers = 4 // a poller of some brokers seems to commit all the time
+	if r.Interrupt > 0 {
+		r.Interrupt++
+		return r, true
+	}
+	r.Handover++
+	return r, r.Handover <= maxHandovers
 }
 
 // IsMixed reports whether both releases run.
@@ -106,6 +120,9 @@ func (r *Rollout) Stage() (text string) {
 	default:
 		text = "just before the upgrade"
 	}
+	if r.Handover > 0 {
+		text += ", which begins after " + source.Count(r.Handover, "commit") + " of its work"
+	}
 	if r.Stopped > 0 {
 		text += ", with " + source.Count(r.Stopped, "node") + " stopped"
 	}
@@ -142,7 +159,7 @@ func (r *Rollout) check(s Scenario) error {
 		problem = "has two requests, so it needs upgraded nodes or a rollback before the request, and can skip no time"
 	case r.From != "" && !commitHash.MatchString(r.From):
 		problem = "is from no whole hash of a commit"
-	case min(r.Upgraded, r.Stopped, r.Client, r.Interrupt) < 0 || r.Client > 1:
+	case min(r.Upgraded, r.Stopped, r.Client, r.Interrupt, r.Handover) < 0 || r.Client > 1:
 		problem = "has a negative number, or another client than 0 or 1"
 	case r.Delay < 0 || time.Duration(r.Delay) > time.Hour:
 		problem = "has a delay that is negative, or longer than an hour"
@@ -154,6 +171,8 @@ func (r *Rollout) check(s Scenario) error {
 		problem = "has upgraded nodes, so it needs a worker, and can neither stop a node nor roll back"
 	case r.Interrupt > 0 && (r.IsMixed() || r.Stopped > 0 || r.Rollback != ""):
 		problem = "has an interrupt, so it can't upgrade, stop or roll back any node"
+	case r.Handover > 0 && (r.HasAllUp() || r.Rollback == AfterWork || r.Interrupt > 0):
+		problem = "has a handover, so the upgrade or the rollback has to follow its response"
 	default:
 		return nil
 	}

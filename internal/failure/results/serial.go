@@ -70,8 +70,8 @@ type Serial struct {
 	// world has stopped there, because such a world has passed.
 	Ending       uint64 `json:"ending,omitempty"`
 	SharesEnding bool   `json:"sharesEnding,omitempty"`
-	// Interrupted says that the upgrade has come to the commit at which its rollout interrupts it.
-	Interrupted bool `json:"interrupted,omitempty"`
+	// CameToCommit says that the world has come to the commit that its rollout names.
+	CameToCommit bool `json:"cameToCommit,omitempty"`
 	// LeftOut is a sentence on why the world's requests, which come from an existing test, could not overlap.
 	LeftOut string `json:"leftOut,omitempty"`
 }

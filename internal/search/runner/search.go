@@ -145,6 +145,8 @@ func (s *testSearch) run() (isDone bool) {
 		s.last, unreported = *s.found[0].world, true
 	}
 	switch last := s.last; {
+	case last.Outcome == nil:
+		s.t.Skipf("sim: %s: its sweep has no world for -sim.part", s.t.Name())
 	case last.Divergence != "":
 		s.reportDivergence(last.Outcome)
 	case s.sum.Skipped == s.sum.Worlds:

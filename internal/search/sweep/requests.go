@@ -142,8 +142,8 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 		return r.afterBaseline(in, o)
 	case in.scenario.HasTest(): // only its races are judged
 		return nil
-	case o.Serial != nil && o.Serial.Interrupted:
-		return r.nextInterrupt(in)
+	case o.Serial != nil && o.Serial.CameToCommit:
+		return r.nextRollout(in)
 	}
 	for _, next := range secondFaults(in, o, r.known) {
 		if key := fmt.Sprint(next.depth, " ", next.key); !r.tried[key] {
@@ -155,10 +155,13 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 	return append(list, r.untilJob(in, o)...)
 }
 
-// nextInterrupt returns the world whose upgrade gets one commit further than that of an injection.
-func (r *requestPlan) nextInterrupt(in *injection) []*injection {
-	scenario, rollout := *in.scenario, *in.scenario.Rollout
-	rollout.Interrupt++
+// nextRollout returns the world that goes one commit further than that of an injection.
+func (r *requestPlan) nextRollout(in *injection) []*injection {
+	rollout, ok := in.scenario.Rollout.Next()
+	if !ok {
+		return nil
+	}
+	scenario := *in.scenario
 	scenario.Rollout = &rollout
 	return []*injection{r.injection(&scenario, in.rank)}
 }

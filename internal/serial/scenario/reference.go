@@ -72,6 +72,9 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
 	ref.WorkSites = writes().Sites
+	if script.Upgrade != 0 {
+		ref.Lagging, _ = f.stores.Lagging() // the reading has just shown that they can be asked
+	}
 	switch script.Ending {
 	case serial.Exploring:
 		f.explore()

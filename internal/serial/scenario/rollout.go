@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
@@ -24,9 +25,7 @@ type rollout struct {
 func (r *run) release() control.Release {
 	named := control.Release{From: r.DeployFrom, Versions: r.Storm.Versions}
 	if named.Versions != nil {
-		for _, n := range r.Storm.Nodes {
-			named.Nodes = append(named.Nodes, n.Name())
-		}
+		named.Nodes = namesOf(r.Storm.Nodes)
 	}
 	return named
 }
@@ -58,7 +57,10 @@ func (r *run) upgrade(nodes int) {
 	for ; r.upgraded < min(nodes, len(r.turns)); r.upgraded++ {
 		turn, end := r.turns[r.upgraded], func() {}
 		if r.interrupt > 0 {
-			end = r.inside.Interrupt(turn.Node, r.interrupt)
+			end = r.inside.AtCommit([]string{turn.Node}, r.interrupt, func() {
+				control.OfWorld(r.world).NoteUpgrade(turn.Node, "is killed after a commit, and starts again")
+				r.nodeOf(turn).Restart()
+			})
 		}
 		r.takeTurn(turn, plan.NewRelease, "the upgrade")
 		end()
@@ -121,11 +123,34 @@ func (r *run) others(release plan.Release) []*sim.Node {
 
 // prefer has the names that both releases share lead to one of them, until end is called.
 func (r *run) prefer(release plan.Release) (end func()) {
-	var names []string
-	for _, n := range r.others(release) {
+	return r.inside.Avoid(namesOf(r.others(release)))
+}
+
+func namesOf(nodes []*sim.Node) (names []string) {
+	for _, n := range nodes {
 		names = append(names, n.Name())
 	}
-	return r.inside.Avoid(names)
+	return names
+}
+
+// stopAtCommit tells all nodes of a release to stop once they have made so many commits. It reports whether they have.
+func (r *run) stopAtCommit(release plan.Release, commit int) bool {
+	nodes, reached := r.running(release), make(chan struct{})
+	defer r.inside.AtCommit(namesOf(nodes), commit, func() {
+		close(reached)
+		time.Sleep(time.Millisecond) // for the signal to arrive
+	})()
+	select {
+	case <-reached:
+	case <-time.After(2 * r.settle):
+		return false
+	}
+	var all sync.WaitGroup
+	for _, n := range nodes {
+		all.Go(n.Stop)
+	}
+	all.Wait()
+	return true
 }
 
 // outlastWork gives each worker a round, and lets caches expire. The settling time is known to suffice only for one

@@ -8,18 +8,24 @@ import (
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/faults"
-	"github.com/terrella-go/terrella/sim"
 )
 
 // This file sends the requests of a scenario at their stage of a deploy. All nodes end with the new release.
 
-// takeRollout is takeSteps for a scenario with one request. It reports whether that has reached a server, which may be
-// among the nodes that its stage has stopped.
-func (c *check) takeRollout() (isSent bool) {
+// takeRollout is takeSteps for a scenario with one request. It reports false if there is nothing to judge.
+func (c *check) takeRollout() bool {
 	stage := c.beginStage()
 	switch {
 	case stage.IsMixed():
 		c.sendToBothReleases(stage)
+	case stage.Rollback == plan.AfterResponse:
+		c.upgradeAll()
+		if !c.leaveWork(plan.NewRelease, stage) {
+			return false
+		}
+		c.rollBack()
+		c.finishWork()
+		c.readMeanwhile(0)
 	case stage.Rollback != "":
 		c.sendAroundRollback(stage)
 	case stage.Interrupt > 0:
@@ -27,13 +33,40 @@ func (c *check) takeRollout() (isSent bool) {
 		c.finishWork()
 		c.interrupt = stage.Interrupt
 	default:
-		stop(c.running(plan.OldRelease), stage.Stopped)
-		c.sendStep(0, stage)
+		if !c.leaveWork(plan.OldRelease, stage) {
+			return false
+		}
 		c.upgradeAll()
 		c.skipToJob()
 	}
 	c.endStage()
-	return stage.Stopped == 0 || c.history.Calls[0].Outcome != serial.Unsent
+	return true
+}
+
+// leaveWork sends the request to a release that is about to be replaced. It reports false if that shows nothing,
+// because the stage has stopped all servers, or because the work has fewer commits.
+func (c *check) leaveWork(release plan.Release, stage *plan.Rollout) bool {
+	nodes := c.running(release)
+	if release == plan.NewRelease { // a rollback begins with the last one
+		slices.Reverse(nodes)
+	}
+	stopped := nodes[max(len(nodes)-stage.Stopped, 0):]
+	for _, n := range stopped {
+		n.Stop()
+	}
+	c.sendStep(0, stage)
+	isShown := stage.Stopped == 0 || c.history.Calls[0].Outcome != serial.Unsent
+	if stage.Handover > 0 {
+		isShown = c.stopAtCommit(release, stage.Handover)
+	}
+	if !isShown { // the test may have checks of its own
+		for _, n := range stopped {
+			n.Restart()
+		}
+		c.world.Heal()
+		c.AwaitServers()
+	}
+	return isShown
 }
 
 // takeRelay sends one write to the new release and the next to the old one, and judges what they leave.
@@ -80,6 +113,9 @@ func (c *check) endStage() {
 	if c.upgraded < len(c.turns) {
 		c.upgradeAll()
 	}
+	if c.history.Scenario.Rollout.HasAllUp() {
+		c.noteQueries(func() { c.Clients.Get() })
+	}
 	c.world.Heal()
 	c.noteSkipped(c.history.Scenario.Steps)
 	c.inside.Mark(faults.Checking)
@@ -114,26 +150,13 @@ func (c *check) sendAroundRollback(stage *plan.Rollout) {
 	if stage.Rollback == plan.BeforeRequest {
 		c.rollBack()
 	}
-	nodes := c.running(plan.NewRelease)
-	slices.Reverse(nodes)
-	stop(nodes, stage.Stopped)
 	c.sendStep(0, stage)
-	if stage.Rollback == plan.AfterResponse {
-		c.rollBack()
-	}
 	c.finishWork()
 	if stage.Rollback == plan.AfterWork {
 		c.Clients.Get() // a cache may hold what the new release has put there
 		c.rollBack()
 	}
 	c.readMeanwhile(0)
-}
-
-// stop stops so many of the last of some nodes.
-func stop(nodes []*sim.Node, count int) {
-	for _, n := range nodes[max(len(nodes)-count, 0):] {
-		n.Stop()
-	}
 }
 
 // sendStep sends the request with some index, and reports whether it is accepted. If it fails although all nodes are
@@ -161,9 +184,17 @@ func (c *check) sendStep(i int, stage *plan.Rollout) bool {
 }
 
 func (c *check) readMeanwhile(client int) {
-	if results := c.track(c.results, c.GetThrough(client)); results != nil {
+	var results state.Changes
+	if c.noteQueries(func() { results = c.track(c.results, c.GetThrough(client)) }); results != nil {
 		c.reportOn(serial.InterimJudgement, results)
 	}
+}
+
+// noteQueries adds to the history what the programs ask their servers for some GET requests.
+func (c *check) noteQueries(get func()) {
+	end := c.inside.WatchQueries()
+	get()
+	c.history.Queried = slices.Compact(slices.Sorted(slices.Values(append(end(), c.history.Queried...))))
 }
 
 // reportOn fails the world at once if a reading is wrong, so that a report ends with what has shown that.

@@ -142,3 +142,17 @@ func (s *Stores) Deadlocked() (name string, _ error) {
 	})
 	return name, err
 }
+
+// Lagging returns the columns of all stores whose sequences are behind their rows; see [control.Numberer].
+func (s *Stores) Lagging() (columns []string, _ error) {
+	err := s.eachServer(func(_ string, store control.Store) error {
+		numberer, ok := store.(control.Numberer)
+		if !ok {
+			return nil
+		}
+		own, err := numberer.Lagging()
+		columns = append(columns, own...)
+		return err
+	})
+	return columns, err
+}

@@ -42,6 +42,12 @@ type DeadlockBreaker interface {
 	HasBrokenDeadlock() (bool, error)
 }
 
+// A Numberer is a store whose sequences are apart from its tables.
+type Numberer interface {
+	// Lagging returns the unique columns whose sequence will come to a number that some row already has.
+	Lagging() ([]string, error)
+}
+
 // A Querier is a store that can run SQL in a session that it keeps.
 type Querier interface {
 	// Query returns the first column of each row.
@@ -144,8 +150,11 @@ type Serial interface {
 	Node(name string) api.Node
 	// Avoid has the names that some nodes share with others lead to those others, until end is called.
 	Avoid(nodes []string) (end func())
-	// Interrupt has a turn's node killed and started again at some commit, counted from 1 over all turns of the world.
-	Interrupt(node string, commit int) (end func())
+	// AtCommit counts the commits of some nodes until end is called, from 1 and over all of its calls. At one of them it
+	// has the goroutine call f, before that can go on.
+	AtCommit(nodes []string, commit int, f func()) (end func())
+	// WatchQueries notes the words that programs send to servers, until end is called.
+	WatchQueries() (end func() (words []string))
 	// NeedsCatalogs reports whether a sweep may want to know what the requests touch. It can tell only once it has got
 	// the catalogs of all servers that have one.
 	NeedsCatalogs() bool

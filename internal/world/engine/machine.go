@@ -129,7 +129,7 @@ func (w *World) aim(c site.Call) (start, end func()) {
 	if c.Kind == site.Open && strings.HasSuffix(c.File, ".go") {
 		w.serial.readsSource = true
 	}
-	if start, end = w.interrupt(&c); start != nil || end != nil {
+	if start, end = w.watchDeploy(&c); start != nil || end != nil {
 		return start, end
 	}
 	if !w.injector.WatchesCalls() {

@@ -30,8 +30,10 @@ type releases struct {
 	notes  []trace.Upgrade
 	stacks []control.Stack
 	// programs has those of World.Main and World.Deploy, as the test has named them.
-	programs     map[string]control.Program
-	interruption interruption
+	programs map[string]control.Program
+	commits  commitWatch
+	// queried is nil unless the words of queries are noted.
+	queried map[string]bool
 }
 
 // noteUpgrade keeps for reports what is about to happen to a node. An upgrade by a fault has an event instead.
