@@ -20,9 +20,13 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	model := s.learn(p.scripts, AfterHours)
 	masks := model.Masks()
 	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Warnings: warningsOf(masks)}
-	if d := s.Deploy; d != nil && d.Nodes == nil {
+	switch d := s.Deploy; {
+	case d == nil:
+		c.NoDeploy = "no old release is named"
+	case d.Nodes == nil:
+		c.NoDeploy = d.LeftOut
 		c.Warnings = append(c.Warnings, "no deploy is checked, since "+d.LeftOut)
-	} else if d != nil {
+	default:
 		c.HasDeploy = true
 	}
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)

@@ -21,13 +21,19 @@ type change struct {
 }
 
 var safeChanges = []change{
-	{name: "only a comment in the test", want: `no deploy is checked, since no program, file or setting has changed`,
+	{name: "only a comment in the test", want: `leaves no world, since no program, file or setting has changed`,
 		edits: [][3]string{{"check/data_test.go", "func TestData", "// It has no check.\nfunc TestData"}}},
 	{name: "request and work both write more", want: `the deploy was checked in \d+ worlds`,
 		migration: `ALTER TABLE orders ADD channel text; ALTER TABLE shipments ADD carrier text`,
 		edits: [][3]string{
 			{"main.go", "status) VALUES ($1, $2, $3)", "status, channel) VALUES ($1, $2, $3, 'web')"},
 			{"main.go", "(order_id) SELECT id", "(order_id, carrier) SELECT id, 'post'"},
+		}},
+	{name: "read falls back from a backfill", want: `the deploy was checked in \d+ worlds`,
+		migration: `ALTER TABLE orders ADD cents int; UPDATE orders SET cents = price * 100`,
+		edits: [][3]string{
+			{"main.go", "status) VALUES ($1, $2, $3)", "status, cents) VALUES ($1, $2, $3, $2::int * 100)"},
+			{"main.go", "SELECT item, price", "SELECT item, coalesce(cents / 100, price) AS price"},
 		}},
 	{name: "new request", want: `POST /returns.* is not sent before the upgrade`,
 		migration: `CREATE TABLE returns (item text)`,
@@ -49,8 +55,24 @@ var unsafeChanges = []change{
 	{name: "old replica needs a column", want: `failing request: .* while both releases run`,
 		migration: `ALTER TABLE orders RENAME item TO sku`,
 		edits:     [][3]string{{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"}}},
-	{name: "setting changes with the worker", want: `(?s)is upgraded to the working tree.*shipments lacks a row`,
-		edits: [][3]string{{"compose.yaml", "placed", "open"}, {"main.go", "'placed'", "'open'"}}},
+	{name: "setting changes with the worker", want: `(?s)during a deploy → accepted\s+rows missing from shipments`,
+		edits: [][3]string{{"compose.yaml", "placed", "open"}, {"main.go", "'placed'", "'open'"},
+			{"main.go", `known = ""`, `known = "open"`}}},
+	{name: "no listed read asks for a backfill", want: `orders.cents is NULL`,
+		migration: `ALTER TABLE orders ADD cents int; UPDATE orders SET cents = price * 100`,
+		edits:     [][3]string{{"main.go", "status) VALUES ($1, $2, $3)", "status, cents) VALUES ($1, $2, $3, $2::int * 100)"}}},
+	{name: "copied rows overtake their sequence", want: `the sequence of orders.id is behind its rows`,
+		migration: `ALTER TABLE orders RENAME TO former;
+			CREATE TABLE orders (id bigserial UNIQUE, item text, price int, status text,
+				expires timestamptz DEFAULT now() + '30 days');
+			INSERT INTO orders TABLE former; DROP TABLE former`},
+	{name: "old worker drops what the new one has begun", want: `(?s)which begins after 1 commit of its work.*shipments`,
+		edits: [][3]string{
+			{"main.go", "if _, err := db.Exec(ctx, ship)", `db.Exec(ctx, ship)
+				if _, err := db.Exec(ctx, "UPDATE orders SET status = 'packed' WHERE status = 'placed'")`},
+			{"main.go", `known = ""`, `known = "packed"`},
+			{"main.go", "WHERE status = 'placed' RETURNING", "WHERE status = 'packed' RETURNING"},
+		}},
 	{name: "numbers are lost", want: `lost effect: after the upgrade, orders has lost "25"`,
 		migration: `UPDATE orders SET price = 0`},
 	{name: "migration can't be repeated", want: `(?s)already exists.*is killed after a commit`,
@@ -75,14 +97,15 @@ var unsafeChanges = []change{
 func TestDeploysFromARevision(t *testing.T) {
 	need.Postgres(t)
 	if testing.Short() {
-		t.Skip("long: builds and sweeps the shop for each change")
+		t.Skip("long: builds the shop, and checks its deploy, for each change")
 	}
 	shop := newRepository(t)
 	for isSafe, changes := range [][]change{unsafeChanges, safeChanges} {
 		for _, c := range changes {
 			t.Run(c.name, func(t *testing.T) {
 				shop.apply(t, c)
-				out, err := shop.run("go", "test", "-v", "-vet=off", "./check", "-sim.deployfrom=HEAD", "-sim.dir=none")
+				out, err := shop.run("go", "test", "-v", "-vet=off", "./check",
+					"-sim.deployfrom=HEAD", "-sim.part=deploy", "-sim.dir=none", "-sim.shrinktime=0")
 				if (err == nil) != (isSafe == 1) || !regexp.MustCompile(c.want).MatchString(out) {
 					t.Errorf("want %q, and the test ends with %v", c.want, err)
 				}

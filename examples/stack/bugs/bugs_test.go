@@ -95,8 +95,34 @@ func TestRenamedFieldIsFoundWithoutACheck(t *testing.T) {
 	}
 }
 
+// BenchmarkDeploy compares the CPU time of the complete sweep with and without the deploy of a harmless change.
+func BenchmarkDeploy(b *testing.B) {
+	dir := copyOfShop(b)
+	commit(b, dir)
+	const addition = "package orders\n\nconst Release = 2\n"
+	if err := os.WriteFile(filepath.Join(dir, "internal/orders/release.go"), []byte(addition), 0o666); err != nil {
+		b.Fatal(err)
+	}
+	cpu := func(flags ...string) float64 {
+		// A file of hashes keeps the test from reusing any outcome.
+		args := []string{"test", "-vet=off", "-timeout=0", "./data", "-sim.hashes=" + filepath.Join(b.TempDir(), "hashes")}
+		cmd := exec.Command("go", append(args, flags...)...)
+		cmd.Dir = dir
+		if out, err := cmd.CombinedOutput(); err != nil {
+			b.Fatalf("%v: %v\n%s", cmd, err, out)
+		}
+		return (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+	}
+	cpu("-sim.deployfrom=HEAD", "-sim.seed=1") // builds both releases
+	for b.Loop() {
+		without, with := cpu("-sim.sweep"), cpu("-sim.sweep", "-sim.deployfrom=HEAD")
+		b.ReportMetric(without, "CPU-s/sweep")
+		b.ReportMetric(with/without, "x-with-deploy")
+	}
+}
+
 // copyOfShop returns a new repository with the shop's files.
-func copyOfShop(t *testing.T) string {
+func copyOfShop(t testing.TB) string {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("..")); err != nil {
 		t.Fatal(err)
@@ -115,7 +141,7 @@ func copyOfShop(t *testing.T) string {
 	return dir
 }
 
-func commit(t *testing.T, dir string) {
+func commit(t testing.TB, dir string) {
 	must(t, dir, "git", "add", "-A")
 	must(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false",
 		"commit", "-qm", "A version")
@@ -128,7 +154,7 @@ func run(dir, command string, args ...string) (string, error) {
 	return string(out), err
 }
 
-func must(t *testing.T, dir, command string, args ...string) {
+func must(t testing.TB, dir, command string, args ...string) {
 	t.Helper()
 	if out, err := run(dir, command, args...); err != nil {
 		t.Fatalf("%s %v: %v\n%s", command, args, err, out)

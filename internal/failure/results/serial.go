@@ -159,8 +159,9 @@ type Comparison struct {
 	Warnings []string `json:"Doubts,omitempty"`
 	// Unsent has a sentence for each request that can't even be sent.
 	Unsent []string `json:",omitempty"`
-	// HasDeploy says that the requests are sent during a deploy too.
-	HasDeploy bool `json:",omitempty"`
+	// HasDeploy says that the requests are sent during a deploy too. Otherwise NoDeploy says why not.
+	HasDeploy bool   `json:",omitempty"`
+	NoDeploy  string `json:",omitempty"`
 	// Waited is how long the system gets for late work.
 	Waited time.Duration
 	// Tests is how many existing tests the requests come from, or 0.

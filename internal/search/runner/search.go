@@ -146,7 +146,8 @@ func (s *testSearch) run() (isDone bool) {
 	}
 	switch last := s.last; {
 	case last.Outcome == nil:
-		s.t.Skipf("sim: %s: its sweep has no world for -sim.part", s.t.Name())
+		s.reportBugs()
+		s.t.Skipf("sim: %s: -sim.part=deploy leaves no world, since %s", s.t.Name(), warm.Serial.Comparison.NoDeploy)
 	case last.Divergence != "":
 		s.reportDivergence(last.Outcome)
 	case s.sum.Skipped == s.sum.Worlds:

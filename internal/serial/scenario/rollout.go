@@ -65,8 +65,7 @@ func (r *run) upgrade(nodes int) {
 		r.takeTurn(turn, plan.NewRelease, "the upgrade")
 		end()
 	}
-	r.AwaitServers()
-	time.Sleep(r.jobTime())
+	r.awaitStart()
 }
 
 func (r *run) upgradeAll() { r.upgrade(len(r.turns)) }
@@ -78,8 +77,15 @@ func (r *run) rollBack() {
 			r.takeTurn(turn, plan.OldRelease, "the rollback")
 		}
 	}
+	r.awaitStart()
+}
+
+// awaitStart waits for the servers, and for what programs do when they start. It returns between two rounds of a poller
+// that has just started, which would otherwise take up the work of a request before its response has come.
+func (r *run) awaitStart() {
+	const offbeat = 237 * time.Millisecond // no usual period divides it
 	r.AwaitServers()
-	time.Sleep(r.jobTime())
+	time.Sleep(r.jobTime() + offbeat)
 }
 
 func (r *run) takeTurn(turn control.Turn, to plan.Release, what string) {

@@ -245,21 +245,23 @@ func (w *World) namedBoot(versions []string) (name string, boot api.Boot) {
 
 // turnOfFunction gives a node another boot function.
 func (w *World) turnOfFunction(n *node.Node, name string, boot api.Boot) control.Turn {
-	old, own := n.Boot(), container.Of(n)
-	var steps []control.Step
-	if own != nil {
-		steps = own.CurrentSteps()
+	old := n.Boot()
+	rollBack := func() {
+		n.Stop()
+		n.SetBoot(old)
+		n.Restart()
 	}
-	return control.Turn{Node: n.Name, Differs: true, Take: func(to plan.Release) error {
+	if c := container.Of(n); c != nil {
+		steps := c.CurrentSteps()
+		rollBack = func() { c.ReplaceSteps(steps) }
+	}
+	return control.Turn{Node: n.Name, Take: func(to plan.Release) error {
 		if to == plan.NewRelease {
 			w.noteUpgrade(n, "is upgraded to "+name)
 			nodeOf(n).restartWith(boot)
-		} else if w.noteUpgrade(n, "is rolled back"); own != nil {
-			own.ReplaceSteps(steps)
 		} else {
-			n.Stop()
-			n.SetBoot(old)
-			n.Restart()
+			w.noteUpgrade(n, "is rolled back")
+			rollBack()
 		}
 		time.Sleep(time.Second) // nothing tells when a function is ready
 		return nil

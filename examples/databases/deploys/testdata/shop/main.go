@@ -20,6 +20,8 @@ const (
 	list   = `SELECT item, price FROM orders ORDER BY id`
 	ship   = `WITH done AS (UPDATE orders SET status = 'shipped' WHERE status = 'placed' RETURNING id)
 		INSERT INTO shipments (order_id) SELECT id FROM done`
+	// known is a further status that the worker leaves alone.
+	known = ""
 	// reprice writes each row anew, as some libraries do.
 	reprice = `WITH old AS (DELETE FROM orders RETURNING *)
 		INSERT INTO orders SELECT id, item, $1, status, expires FROM old`
@@ -41,6 +43,7 @@ func main() {
 			if _, err := db.Exec(ctx, ship); err != nil {
 				log.Print(err)
 			}
+			db.Exec(ctx, `UPDATE orders SET status = 'void' WHERE status NOT IN ('placed', 'shipped', $1)`, known)
 		}
 	}
 	if err != nil {
