@@ -73,11 +73,28 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	defer pauseAlarm()()
 	needed := link.Union(link.Held(), missing)
 	binary, err = o.rebuildWith(link.Union(needed, link.Wanted(began.dir)), needed)
+	if err != nil {
+		return "", fmt.Errorf("%w%s", err, otherRevisions(missing))
+	}
 	forgetSuperseded(missing)
-	if err == nil && shares && cache.Keep(binary, beside) == nil {
+	if shares && cache.Keep(binary, beside) == nil {
 		return beside, nil
 	}
-	return binary, err
+	return binary, nil
+}
+
+// otherRevisions returns a line that names those of some programs which are not from the working tree, or "".
+func otherRevisions(programs []link.Program) string {
+	var paths []string
+	for _, p := range programs {
+		if strings.HasPrefix(p.Path, ".") && strings.Contains(p.Path, "@") {
+			paths = append(paths, p.Path)
+		}
+	}
+	if paths == nil {
+		return ""
+	}
+	return "\nThe test needs the release of another git revision too, which has to compile: " + strings.Join(paths, ", ")
 }
 
 // forgetSuperseded keeps the binary from growing with each commit from which a test deploys.

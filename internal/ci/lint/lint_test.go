@@ -45,7 +45,7 @@ var files = []struct {
 	scripts int
 	flaws   [][3]string
 }{
-	{"github.yml", func(data []byte) ([]string, []string) { return GitHub("github.yml", data) }, 6, [][3]string{
+	{"github.yml", func(data []byte) ([]string, []string) { return GitHub("github.yml", data) }, 7, [][3]string{
 		{"runs-on: ubuntu-latest", "run-on: ubuntu-latest", `unexpected key "run-on"`},
 		{"matrix.shard }}/", "matrix.shrad }}/", `property "shrad" is not defined`},
 		{"needs: fuzz", "needs: fuzzing", `"fuzzing" which does not exist`},
