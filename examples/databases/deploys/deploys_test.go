@@ -42,8 +42,9 @@ var renamesColumn = Release{
 var movesTags = Release{
 	Migration: `CREATE TABLE tags (post bigint PRIMARY KEY REFERENCES posts, name text);
 		INSERT INTO tags SELECT id, tag FROM posts`,
-	Insert: `WITH p AS (INSERT INTO posts (title) VALUES ($1) RETURNING id) INSERT INTO tags SELECT id, $2 FROM p`,
-	List:   `SELECT title, name AS tag FROM posts LEFT JOIN tags ON post = id ORDER BY id`,
+	Insert: `WITH p AS (INSERT INTO posts (title, tag) VALUES ($1, $2) RETURNING id, tag)
+		INSERT INTO tags SELECT id, tag FROM p`,
+	List: `SELECT title, name AS tag FROM posts LEFT JOIN tags ON post = id ORDER BY id`,
 }
 
 func TestSafeDeploys(t *testing.T) {
@@ -82,7 +83,7 @@ func TestUnsafeDeploys(t *testing.T) {
 		expect   string
 	}{
 		{"old replica needs the old name", 2, renamesColumn, `^failing request: .* after the upgrade of 1 node`},
-		{"old replica writes after the copy", 2, movesTags, `tags lacks a row`},
+		{"old replica writes after the copy", 2, movesTags, `GET /posts lacks "news" while both releases run`},
 		{"migration is forgotten", 1, Release{Insert: renamesColumn.Insert}, `from the new release`},
 		{"rows are deleted", 1, Release{Migration: `DELETE FROM posts WHERE tag IS NOT NULL`}, `nothing is left`},
 		{"column is not copied", 1, Release{
