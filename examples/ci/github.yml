@@ -75,7 +75,7 @@ jobs:
         run: |
           cd "$MODULE"
           TERRELLA_SINCE=HEAD^1 TERRELLA_OVERVIEW="$PWD/terrella-overview" go tool terrella test -timeout 40m ./...
-      # The deploy has a step of its own, since a test binary with another old release can't reuse any world.
+      # The deploy has a step of its own, since each new base changes the test binary, and may end the reuse of worlds.
       - name: Check the deploy
         run: |
           cd "$MODULE"

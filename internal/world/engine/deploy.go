@@ -28,33 +28,29 @@ func (w *World) Deploy(d api.Deployment) []api.Node {
 	deadline := w.Now().Add(container.ReadyWithin)
 	for _, deployed := range nodes {
 		n := deployed.(*Node)
-		for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-			if err = container.Of(n.node).Ready(d.Job, d.Await); err == nil && d.Health != nil {
-				err = d.Health(n)
+		err := w.awaitReady(deadline, func() error {
+			if err := container.Of(n.node).Ready(d.Job, d.Await); err != nil || d.Health == nil {
+				return err
 			}
-			if err == nil {
-				break
-			}
-			if w.Now().After(deadline) {
-				w.recorder.NotReady(n.node)
-				w.misused("node %s is not ready after %v: %v", n.Name(), container.ReadyWithin, err)
-			}
-			kernel.Sleep(pause)
+			return d.Health(n)
+		})
+		if err != nil {
+			w.recorder.NotReady(n.node)
+			w.misused("node %s is %v", n.Name(), err)
 		}
 	}
 	return nodes
 }
 
-// awaitReady asks until a node is ready, and returns the last error if that takes too long.
-func (w *World) awaitReady(ask func() error) error {
-	deadline := w.Now().Add(container.ReadyWithin)
+// awaitReady asks until a node is ready, and returns the last error once the deadline has passed.
+func (w *World) awaitReady(deadline time.Time, ask func() error) error {
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		err := ask()
 		if err == nil {
 			return nil
 		}
 		if w.Now().After(deadline) {
-			return fmt.Errorf("it is not ready after %v: %w", container.ReadyWithin, err)
+			return fmt.Errorf("not ready after %v: %w", container.ReadyWithin, err)
 		}
 		kernel.Sleep(pause)
 	}

@@ -90,13 +90,13 @@ func (w *World) atRevision(p control.Program, commit string) (old control.Progra
 	return old, isOwn
 }
 
-// answers keeps what git and the go command have said, so that all worlds of a process get the same.
-var answers sync.Map
+// toolAnswers keeps what git and the go command have said, so that all worlds of a process get the same.
+var toolAnswers sync.Map
 
 // askOnce returns the result of a function that uses the real machine.
 func askOnce[T any](w *World, key string, ask func() (T, error)) (answer T, err error) {
 	worldControl{w}.Outside(func() {
-		once, _ := answers.LoadOrStore(key, sync.OnceValues(ask))
+		once, _ := toolAnswers.LoadOrStore(key, sync.OnceValues(ask))
 		answer, err = once.(func() (T, error))()
 	})
 	return answer, err
@@ -297,7 +297,7 @@ func (w *World) turnOfSteps(n *node.Node, old, next []control.Step) control.Turn
 		if c.ReplaceSteps(steps); !n.Running() { // the deploy itself has stopped it
 			n.Restart()
 		}
-		return w.awaitReady(func() error { return c.Ready(t.IsJob, true) })
+		return w.awaitReady(w.Now().Add(container.ReadyWithin), func() error { return c.Ready(t.IsJob, true) })
 	}
 	return t
 }
