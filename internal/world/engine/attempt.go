@@ -62,6 +62,9 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 
 // newWorld returns the world of a case, and prepares the process for it.
 func (p *program) newWorld(c plan.Case, h how) *World {
+	if c.Scenario != nil && c.Scenario.Rollout != nil { // a storm could fail any migration, so none is drawn
+		c.Given = true
+	}
 	scenario := p.prepareSerial(c, h)
 	if scenario.standsIn {
 		c = caseOfScript(scenario.script, c)
