@@ -210,6 +210,29 @@ func TestTwoPUTsForOneURL(t *testing.T) {
 	}
 }
 
+// The handler pauses a plan for a change, and then resumes it. The hasty one retries the pause in the background.
+func TestActionsThatArriveInTheOtherOrder(t *testing.T) {
+	changePlan := func(isHasty bool) relay {
+		return relay{storm: sim.Storm{Kinds: []string{"http-503"}}, handle: func(value string) bool {
+			send := func(action string) {
+				for postToAPI("http://pay.example/plans/"+value+"/"+action, "", "") != http.StatusOK {
+					time.Sleep(time.Second)
+				}
+			}
+			if isHasty {
+				go send("pause")
+				time.Sleep(time.Second / 2)
+			} else {
+				send("pause")
+			}
+			send("resume")
+			return true
+		}}
+	}
+	changePlan(false).test(t, "")
+	changePlan(true).test(t, `\(overwritten\) of POST pay.example/plans/\*/`)
+}
+
 // The handler may skip its first plan, which is right only if the second replaces it.
 func TestSkippedPlan(t *testing.T) {
 	route, ok := os.LookupEnv("PLAN_REPLACES")

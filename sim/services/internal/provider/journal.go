@@ -81,27 +81,6 @@ func (a *API) Read() (s state.State, _ error) {
 	return s, nil
 }
 
-// overwrittenAmong returns the PATCH requests that have set a field of a URL to another value than it has in the end.
-func overwrittenAmong(calls []*Call) map[*Call]bool {
-	type field struct{ url, name string }
-	final, overwritten := make(map[field]string), make(map[*Call]bool)
-	for _, c := range slices.Backward(calls) {
-		if c.request.Method != http.MethodPatch {
-			continue
-		}
-		for _, name := range state.Columns(c.fields) {
-			own := field{c.request.URL.Path, name}
-			value, _ := c.fields.Value(name)
-			if later, isSet := final[own]; !isSet {
-				final[own] = value
-			} else if later != value {
-				overwritten[c] = true
-			}
-		}
-	}
-	return overwritten
-}
-
 // Requests returns a copy of each accepted request. A repeat of an idempotency key is left out.
 func (a *API) Requests() (all []*http.Request) {
 	for _, c := range a.accepted() {
