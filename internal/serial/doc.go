@@ -12,7 +12,7 @@
 //   - exemptions.go has each reason for which a reading may pass although no usual order explains it.
 //     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks or caches.
 //   - verdict.go combines the readings of a history, and aging.go allows for what time does to them. retries.go
-//     judges what a later retry does, burst.go a burst, and deadlock.go an error in a race.
+//     judges what a later retry does, burst.go a burst, deadlock.go an error in a race, and tokens.go short-lived rows.
 //   - deploy.go lists the stages of a deploy, and migration.go finds what it loses.
 //   - blindspots.go reports what a test would not notice. varying.go finds out why references differ, and damage.go
 //     tries the judge on damaged ones.

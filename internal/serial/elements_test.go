@@ -41,6 +41,24 @@ var showingCart = pick.responding(func(s *shop) Response {
 
 func cartResponse(items ...string) Response { return successWith(listWith(items...)) }
 
+// songID differs from run to run.
+func songID(s *shop, name string) string { return name + s.draw("0f1e2d3", "4c5b6a7", "8e9d0c1") }
+
+// charts is like playlist, but shows only the ids of its songs.
+var charts = program{
+	boot: func(s *shop) { s.add("songs: id=" + songID(s, "c") + " plays=1") },
+	routes: []route{post("play", func(s *shop, _ string) Response {
+		s.replace("songs: ", "songs: id="+songID(s, "c")+" plays=9")
+		return success200
+	}), get("GET /top", func(s *shop) string {
+		ids := []any{songID(s, "a"), songID(s, "b"), songID(s, "c")}
+		if s.has("songs: id=" + songID(s, "c") + " plays=9") {
+			slices.Reverse(ids)
+		}
+		return fmt.Sprintf(`ids=[%q,%q,%q]`, ids...)
+	})},
+}
+
 // playlist moves its last song to the top.
 var playlist = programOf(writing("play", "songs: id=top name=c"), get("GET /songs", func(s *shop) string {
 	if s.has("songs: ") {
@@ -102,6 +120,15 @@ var elementRows = []verdictRow{{
 	program: playlist, steps: alone("play"), responses: got(success200),
 	end:  data{stock(10), "songs: id=top name=c", `GET /songs: names=["a","b","c"]`},
 	want: []found{{results.StaleRead, plan.SawAccepted, "GET /songs.names"}},
+}, {
+	name:    "a list of nothing but ids is stale in its old order too",
+	program: charts, steps: alone("play"), responses: got(success200),
+	end:  data{stock(10), "songs: id=c0f1e2d3 plays=9", `GET /top: ids=["a0f1e2d3","b0f1e2d3","c0f1e2d3"]`},
+	want: []found{{results.StaleRead, plan.SawAccepted, "GET /top.ids"}},
+}, {
+	name:    "a list of nothing but ids passes in its new order",
+	program: charts, steps: alone("play"), responses: got(success200),
+	end: data{stock(10), "songs: id=c0f1e2d3 plays=9", `GET /top: ids=["c0f1e2d3","b0f1e2d3","a0f1e2d3"]`},
 }, {
 	name: "a cached ranking is stale although its scores are fresh",
 	program: programOf(playlist.routes[0], get("GET /songs", func(s *shop) string {

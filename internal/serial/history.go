@@ -3,6 +3,7 @@ package serial
 import (
 	"time"
 
+	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
@@ -20,6 +21,8 @@ type History struct {
 	Earliest state.Changes
 	// EarliestAt is when Earliest was read.
 	EarliestAt time.Time
+	// ShortLived is what the readings have left out. Only the questions for a verdict have it.
+	ShortLived compare.Record `json:",omitzero"`
 	// Faults counts all that have begun. Work has an entry for each time that the stores were read.
 	Faults int
 	Work   []Work
@@ -81,6 +84,8 @@ type Response struct {
 	LoggedOut bool `json:",omitempty"`
 	// Unlike says that its status is one of success, but its body is not; see [Scenario.Interpret].
 	Unlike bool `json:",omitempty"`
+	// IsDeferred says that its status is 202, unlike that of the successes. It promises the effect, but not their body.
+	IsDeferred bool `json:",omitempty"`
 	// Sent and Done enclose the call.
 	Sent, Done time.Time
 }

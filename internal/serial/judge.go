@@ -191,6 +191,9 @@ func (j *judge) responsesIn(o order) (seen, wanted []Call) {
 			if c.Redirect.To != "" { // the page has come from a later request, which may have met a fault or a write
 				c.Body, response.Body = "", ""
 			}
+			if c.IsDeferred {
+				c.Body, response.Body = "", ""
+			}
 			seen = append(seen, c)
 			wanted = append(wanted, Call{Input: c.Input, Response: response})
 		}

@@ -14,7 +14,12 @@ import (
 func (j *judge) oldOrders(got, want state.Changes) (old []compare.Difference) {
 	for _, d := range j.model.Reorderings(got, want) {
 		isOld := func(o order) bool {
-			return len(o.lacks) > 0 && j.model.HasOrderOf(j.reference(o.script).Changes[j.stage], got, want, d)
+			if len(o.lacks) == 0 {
+				return false
+			}
+			without, with := j.reference(o.script), j.reference(j.allowed[0].usual().script)
+			trial := compare.Trial{Without: without.Changes[j.stage], With: with.Changes[j.stage]}
+			return j.model.HasOldOrder(trial, got, want, d)
 		}
 		if slices.ContainsFunc(j.forbidden, isOld) {
 			old = append(old, d)

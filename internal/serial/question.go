@@ -96,6 +96,9 @@ func (s *Spec) Likeness(h History, r Reading) (string, []Script) {
 		if o == nil {
 			return ""
 		}
+		if s.lostTokens(h, r) != nil {
+			return ""
+		}
 		text := fmt.Appendln(nil, o.script.Key(), len(h.Work) > 1)
 		for _, c := range h.Calls {
 			text = fmt.Appendln(text, c.Input, c.Outcome, c.Status, c.Unlike)

@@ -21,14 +21,20 @@ type success struct {
 	flags state.Row
 	// redirects has the page that each has led to, or "" if it was no redirect.
 	redirects []string
+	// defers says that some have the status 202, which then promises no more than their body does.
+	defers bool
 	// parse returns the fields of a body. An id in the place of a field's name is a value.
 	parse func(body string) state.Row
 }
+
+// statusAccepted says that a server will do the work later (RFC 9110, section 15.3.3).
+const statusAccepted = 202
 
 func (s *Spec) learnSuccesses(p *profile) {
 	for _, action := range s.writes() {
 		var bodies []state.Row
 		var redirects []string
+		defers := false
 		model, table := s.learn(p.scripts, AfterHours), s.responseTable(action)
 		parse := func(body string) state.Row { return model.RowWithKeys(table, state.Row{}.With("", body)) }
 		for _, t := range p.trials[action] {
@@ -39,12 +45,14 @@ func (s *Spec) learnSuccesses(p *profile) {
 				if r := s.reference(script).Responses[0]; r.Outcome == Accepted {
 					bodies = append(bodies, parse(r.Body))
 					redirects = append(redirects, r.Redirect.To)
+					defers = defers || r.Status == statusAccepted
 				}
 			}
 		}
 		if bodies != nil {
 			p.successes[action] = newSuccess(bodies, p.effects(action))
 			p.successes[action].redirects = distinct(redirects)
+			p.successes[action].defers = defers
 			p.successes[action].parse = parse
 		}
 	}
@@ -141,6 +149,8 @@ func (sc *Scenario) Interpret(action int, r Response) Response {
 	like := sc.successes[action]
 	switch {
 	case r.Outcome != Accepted || like == nil:
+	case r.Status == statusAccepted && !like.defers:
+		r.IsDeferred = true
 	case like.leadsElsewhere(r.Redirect) && r.Redirect.ToLogin:
 		r.Outcome, r.LoggedOut = Refused, true
 		r.Text = "a redirect to the login at " + r.Redirect.To

@@ -25,6 +25,7 @@ var (
 	})
 	toldDuplicate = successWith(`{"status": "duplicate"}`)
 	toldFailed    = successWith(`{"status": "failed"}`)
+	toldLater     = Response{Outcome: Accepted, Status: 202, Text: "202", Body: `{"status": "queued"}`}
 )
 
 func patient(name string, total int) Response {
@@ -53,6 +54,14 @@ func twoValuesAtOnce(request string) []plan.Step {
 
 // responseRows say whose response is whose, and what it promises.
 var responseRows = []verdictRow{{
+	name:    "the status 202 promises the effect, whatever its body",
+	program: programOf(receive), steps: alone("receive"), responses: got(toldLater), end: data{stock(10)},
+	want: []found{{results.LostEffect, plan.SawAccepted, "-events"}},
+}, {
+	name:    "the status 202 does not promise the usual body",
+	program: programOf(receive), steps: alone("receive"), responses: got(toldLater),
+	end: data{stock(10), "events: id=value-1"},
+}, {
 	name:    "a response may count the other client's row",
 	program: programOf(register), steps: twoValuesAtOnce("register"), end: twoPatients,
 	responses: got(patient("value-1", 2), patient("value-2", 2)),

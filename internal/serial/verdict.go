@@ -44,6 +44,9 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 		v := s.judgeReadings(h)
 		s.judgeRetry(h, &v)
 		s.adviseIgnore(h, &v)
+		if v.DataIsRight() {
+			v.Findings = append(s.lostTokens(h, h.Readings[len(h.Readings)-1]), v.Findings...)
+		}
 		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h), s.deployFindings(h))
 		s.addFacts(h, &v)
 		return s.withBlindSpots(h, v)

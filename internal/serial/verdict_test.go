@@ -80,7 +80,8 @@ func (row verdictRow) judge(t *testing.T) Verdict {
 	return complete(s.Judge(h))
 }
 
-var verdictRows = slices.Concat(kindRows, raceRows, responseRows, harmlessRows, lateRows, blindRows, elementRows)
+var verdictRows = slices.Concat(
+	kindRows, raceRows, responseRows, harmlessRows, lateRows, blindRows, elementRows, tokenRows)
 
 func TestJudge(t *testing.T) {
 	for _, row := range verdictRows {

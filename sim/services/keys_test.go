@@ -3,6 +3,7 @@ package services_test
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"fmt"
 	"net/http"
 	"slices"
@@ -240,4 +241,34 @@ func TestSerialJudgesRedis(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) { sim.Config{Planted: true, Expect: c.want}.Test(t, keptInRedis(c.flawed)) })
 		t.Run("no "+c.name, func(t *testing.T) { sim.Test(t, keptInRedis(c.correct)) })
 	}
+}
+
+// The service responds with a session, which it keeps for ten minutes. It also caches the time of the login.
+func TestSerialFindsALostSession(t *testing.T) {
+	needRedis(t)
+	long(t)
+	logIn := func(dropsError bool) func(*sim.World) {
+		return func(w *sim.World) {
+			s := services.Redis(w, "redis", services.AppendOnly("always"))
+			w.Node("api", func(context.Context, *sim.Node) error {
+				return http.ListenAndServe(":80", http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+					session, login := rand.Text(), rand.Text()
+					once(s, "set shop:cache:%s 1 ex 600", login)
+					_, err := once(s, "set shop:session:%x ann ex 600", sha256.Sum256([]byte(session)))
+					if err == nil || dropsError {
+						_, err = once(s, "sadd shop:logins:all %s", login)
+					}
+					if err != nil {
+						out.WriteHeader(http.StatusServiceUnavailable)
+					}
+					fmt.Fprintf(out, `{"session": %q, "login": %q}`, session, login)
+				}))
+			})
+			workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+				workload.Serial[*workload.HTTP]{Requests: []string{"POST /login"}})
+		}
+	}
+	const want = `^partial effect: session of response to POST /login has a token .* shop:session:\*`
+	t.Run("lost", func(t *testing.T) { sim.Config{Planted: true, Expect: want}.Test(t, logIn(true)) })
+	t.Run("stored", func(t *testing.T) { sim.Test(t, logIn(false)) })
 }

@@ -23,7 +23,7 @@
 // the wanted run has replaced must have been replaced (times.go, extensions.go). An element has to stay with its
 // owner, and an edited list in its order (lists.go). In the third, each id has to lead from the
 // same row to the same row (links.go), and a short code has to be where the references have copied
-// it, even in another form (codes.go).
+// it, even in another form (codes.go). Short-lived rows count only as the records of tokens (tokens.go).
 //
 // The benchmarks measure how time and memory grow with the number of changed rows, and of elements in one row.
 package compare

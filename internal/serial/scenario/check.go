@@ -68,7 +68,7 @@ func (c *check) likeness() string {
 		return ""
 	}
 	q := serial.Question{Topic: serial.Likeness, History: c.history, Reading: c.latest}
-	q.History.Interruptions = c.inside.Interruptions()
+	q.History.Interruptions, q.History.ShortLived = c.inside.Interruptions(), c.shortLived.Clone()
 	return ask[string](c.run, q)
 }
 
@@ -125,7 +125,7 @@ func (c *check) noteWork() {
 }
 
 func (c *check) verdict() serial.Verdict {
-	c.history.Interruptions = c.inside.Interruptions()
+	c.history.Interruptions, c.history.ShortLived = c.inside.Interruptions(), c.shortLived.Clone()
 	if c.MayBeDueToDeadlock(c.history) {
 		c.history.Deadlocked, _ = c.stores.Deadlocked() // the last reading has just shown that they can be read
 	}

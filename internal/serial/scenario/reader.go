@@ -20,6 +20,8 @@ type reader struct {
 	// aliases take the addresses of nodes and the numbers of replicas out of the data. They seldom vary between a few
 	// references, but it never matters which replica has done the work.
 	aliases map[string]string
+	// shortLived is zero unless some store may have such rows.
+	shortLived compare.Record
 	// detours are the logins that the run has repeated.
 	detours []state.Detour
 }
@@ -61,7 +63,12 @@ func (r *run) readStores() (state.State, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the function State fails: %w", err)
 	}
-	return append(all, own...), nil
+	all = append(all, own...)
+	if rows, mayHaveAny := r.stores.ShortLived(); mayHaveAny {
+		now := time.Now()
+		kernel.Outside(func() { r.shortLived.Add(rows, all, now) })
+	}
+	return all, nil
 }
 
 // readChanges returns what has changed in the stores and in the test's own state.

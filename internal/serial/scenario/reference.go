@@ -90,6 +90,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 		f.end()
 	}
 	ref.Unseen, ref.LateSites = allWrites().Unseen, writes().Sites
+	ref.ShortLived = r.shortLived
 	ref.Exits = r.inside.ExitsAfterSkips()
 	ref.Unread = r.inside.Unread()
 	ref.Warnings = r.inside.Warnings()

@@ -17,6 +17,8 @@ type Stores struct {
 	ignored []string
 	// primaries has the servers that have been read.
 	primaries map[string]bool
+	// expirers are the stores of the latest reading that leave out short-lived rows.
+	expirers []control.Expirer
 }
 
 // NewStores returns the world's readable stores, except for the servers in ignored.
@@ -98,6 +100,7 @@ func (s *Stores) Disconnect() {
 
 // Read returns the tables of all stores.
 func (s *Stores) Read() (all state.State, _ error) {
+	s.expirers = nil
 	err := s.eachServer(func(server string, store control.Store) error {
 		tables, err := store.Read()
 		if err != nil {
@@ -107,9 +110,20 @@ func (s *Stores) Read() (all state.State, _ error) {
 			t.Server = server
 		}
 		all = append(all, tables...)
+		if e, ok := store.(control.Expirer); ok {
+			s.expirers = append(s.expirers, e)
+		}
 		return nil
 	})
 	return all, err
+}
+
+// ShortLived returns the rows that the latest reading has left out, and reports whether any store may have some.
+func (s *Stores) ShortLived() (all []state.ShortLived, mayHaveAny bool) {
+	for _, e := range s.expirers {
+		all = append(all, e.ShortLived()...)
+	}
+	return all, s.expirers != nil
 }
 
 // Catalogs returns those of the servers that have one. It returns nil if any can't be read.

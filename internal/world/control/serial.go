@@ -36,6 +36,12 @@ type Omitter interface {
 	Omitted() []string
 }
 
+// An Expirer is a store whose readings leave out the rows that it will soon delete by itself.
+type Expirer interface {
+	// ShortLived returns those of the latest reading.
+	ShortLived() []state.ShortLived
+}
+
 // A DeadlockBreaker is a store that ends a deadlock by failing one of its transactions.
 type DeadlockBreaker interface {
 	// HasBrokenDeadlock reports whether it has done so since it started.

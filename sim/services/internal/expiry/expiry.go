@@ -37,13 +37,20 @@ type Memory[T Item] struct {
 	hasLong, hasShort map[string]bool
 }
 
-// WithoutShortLived leaves out the items that were given at most MaxShortLife. It needs no values of the items.
-func (m *Memory[T]) WithoutShortLived(items []T, now time.Time) []T {
+// Split sets the items apart that were given at most MaxShortLife. It needs no values of the items.
+func (m *Memory[T]) Split(items []T, now time.Time) (lasting, shortLived []T) {
 	if m.hasLong == nil {
 		m.hasLong = make(map[string]bool)
 		m.hasShort = make(map[string]bool)
 	}
-	return slices.DeleteFunc(items, func(item T) bool { return m.isShortLived(item, now) })
+	for _, item := range items {
+		if m.isShortLived(item, now) {
+			shortLived = append(shortLived, item)
+		} else {
+			lasting = append(lasting, item)
+		}
+	}
+	return lasting, shortLived
 }
 
 // isShortLived has to infer the life that an item was given, since a server only says when it ends.

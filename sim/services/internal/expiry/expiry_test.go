@@ -55,7 +55,8 @@ func TestWhichItemsAreCompared(t *testing.T) {
 		for _, r := range readings {
 			now := start.Add(r.at)
 			var names []string
-			for _, i := range m.Complete(m.WithoutShortLived(r.items, now), now) {
+			lasting, _ := m.Split(r.items, now)
+			for _, i := range m.Complete(lasting, now) {
 				names = append(names, i.name)
 			}
 			if got := strings.Join(names, " "); got != r.want {

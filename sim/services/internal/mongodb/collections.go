@@ -60,6 +60,8 @@ func (d document) ID() string          { return d.Family() + " " + d.id }
 func (d document) Family() string      { return d.database + "." + d.name }
 func (d document) Deadline() time.Time { return d.deadline }
 
+func (d document) row() state.Row { return state.Row{}.With("", bson.JSON(d.fields)) }
+
 func idOf(fields bson.Document) string { return bson.JSON(bson.Get[any](fields, "_id")) }
 
 // documents returns all documents of the collection, with the times at which they expire.
@@ -153,7 +155,7 @@ func tablesOf(collections []collection, documents []document) (all state.State) 
 	}
 	for _, d := range documents {
 		t := table(d.collection)
-		t.Rows = append(t.Rows, state.Row{}.With("", bson.JSON(d.fields)))
+		t.Rows = append(t.Rows, d.row())
 		if bson.Get[bson.Document](d.fields, "_id") != nil { // each of its fields is a column then
 			t.Key = nil
 		}

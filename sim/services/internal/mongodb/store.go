@@ -28,6 +28,8 @@ type store struct {
 	// isStandby says that another member stands for the replica set.
 	isStandby bool
 	expiry    expiry.Memory[document]
+	// shortLived has what the latest reading has left out.
+	shortLived []state.ShortLived
 }
 
 // readLimit is how much virtual time a reading gets.
@@ -85,8 +87,16 @@ func (s *store) read() (state.State, error) {
 		documents = append(documents, own...)
 	}
 	now := bson.Get[time.Time](hello, "localTime")
-	return tablesOf(collections, s.expiry.Complete(s.expiry.WithoutShortLived(documents, now), now)), nil
+	lasting, shortLived := s.expiry.Split(documents, now)
+	s.shortLived = nil
+	for _, d := range shortLived {
+		s.shortLived = append(s.shortLived, state.ShortLived{Table: d.name, Row: d.row(), Left: d.deadline.Sub(now)})
+	}
+	return tablesOf(collections, s.expiry.Complete(lasting, now)), nil
 }
+
+// ShortLived implements [control.Expirer].
+func (s *store) ShortLived() []state.ShortLived { return s.shortLived }
 
 // greet uses the older name of the command hello, which all versions have.
 func (s *store) greet() (bson.Document, error) {

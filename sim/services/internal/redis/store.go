@@ -32,6 +32,8 @@ type store struct {
 	queues  queues
 	// omitted has the families in which a reading has left out a key.
 	omitted map[string]bool
+	// shortLived has the rows of such keys in the latest reading.
+	shortLived []state.ShortLived
 }
 
 // A keyID identifies a key of a server.
@@ -86,7 +88,7 @@ func (s *store) dial() (conn net.Conn, err error) {
 	return conn, err
 }
 
-// readKeys returns the keys that are compared, in order. That takes one round trip, and up to three more for each
+// readKeys returns the keys that are compared, in order. That takes one round trip, and up to four more for each
 // database that has keys.
 func (s *store) readKeys(c connection) ([]key, error) {
 	databases, now, err := s.greet(c)
@@ -94,6 +96,7 @@ func (s *store) readKeys(c connection) ([]key, error) {
 		return nil, err
 	}
 	var all []key
+	s.shortLived = nil
 	for _, database := range databases {
 		ids, err := scan(c, database)
 		if err != nil {
@@ -103,7 +106,10 @@ func (s *store) readKeys(c connection) ([]key, error) {
 		if err != nil {
 			return nil, err
 		}
-		keys = s.expiry.WithoutShortLived(keys, now)
+		keys, shortLived := s.expiry.Split(keys, now)
+		if err := s.noteShortLived(c, shortLived, now); err != nil {
+			return nil, err
+		}
 		if keys, err = s.fetch(c, keys); err != nil {
 			return nil, err
 		}
@@ -112,6 +118,33 @@ func (s *store) readKeys(c connection) ([]key, error) {
 	}
 	return s.expiry.Complete(all, now), nil
 }
+
+// noteShortLived reads the values of some keys. It passes over those that are gone or have another type by now.
+func (s *store) noteShortLived(c connection, keys []key, now time.Time) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	var commands [][]string
+	for _, k := range keys {
+		commands = append(commands, layoutOf(k.dataType).command(k.name))
+	}
+	replies, err := c.send(commands...)
+	if err != nil {
+		return err
+	}
+	for i, k := range keys {
+		if k.value = replies[i]; k.value.isError {
+			continue
+		}
+		for _, row := range k.rows() {
+			s.shortLived = append(s.shortLived, state.ShortLived{Table: k.Family(), Row: row, Left: k.deadline.Sub(now)})
+		}
+	}
+	return nil
+}
+
+// ShortLived implements [control.Expirer].
+func (s *store) ShortLived() []state.ShortLived { return s.shortLived }
 
 // noteOmitted is given the keys of a database, and the ones among them that are compared, both in order.
 func (s *store) noteOmitted(ids []keyID, compared []key) {

@@ -57,13 +57,18 @@ func tablesOf(keys []key) (all state.State) {
 			all = append(all, t)
 		}
 		t = tables[t.ID()]
-		for _, cells := range l.rows(k.value) {
-			row := append(state.Row{{Column: state.FamilyColumn, Value: printable(k.name)}}, cells...)
-			if !k.deadline.IsZero() {
-				row = row.With("expires", "true")
-			}
-			t.Rows = append(t.Rows, row)
+		t.Rows = append(t.Rows, k.rows()...)
+	}
+	return all
+}
+
+func (k key) rows() (all []state.Row) {
+	for _, cells := range layoutOf(k.dataType).rows(k.value) {
+		row := append(state.Row{{Column: state.FamilyColumn, Value: printable(k.name)}}, cells...)
+		if !k.deadline.IsZero() {
+			row = row.With("expires", "true")
 		}
+		all = append(all, row)
 	}
 	return all
 }
