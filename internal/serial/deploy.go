@@ -96,19 +96,32 @@ func (s *Spec) owesOldEffect(sc *Scenario) bool {
 	})
 }
 
+// A glimpse is a reading that was made right after the response to a request.
+type glimpse struct {
+	state.Changes
+	// pending is the work that was still to be done.
+	pending []compare.Difference
+}
+
+// glimpses returns several for the request of a rollout in one release, since a quick worker may be done in some.
+func (s *Spec) glimpses(sc *Scenario, when Upgrade) (all []glimpse) {
+	model, script := s.modelOfDeploy(sc, AfterHours), deployed(sc, when)
+	done := s.reference(script).Changes[AfterSteps]
+	if when == UpgradeLast {
+		done = s.reference(script).BeforeUpgrade
+	}
+	script.Steps, script.Ending = script.Steps[:1], Immediate
+	for _, early := range script.variations(thoroughVariations) {
+		reading := s.reference(early).Changes[AfterSteps]
+		all = append(all, glimpse{reading, model.DiffRows(done.Only(state.Stored), reading)})
+	}
+	return all
+}
+
 // laterWork returns what either release changes only after its response to the request of a rollout.
 func (s *Spec) laterWork(sc *Scenario) (work []compare.Difference) {
-	model := s.modelOfDeploy(sc, AfterHours)
-	for _, when := range []Upgrade{UpgradeLast, UpgradeFirst} {
-		script := deployed(sc, when)
-		done := s.reference(script).Changes[AfterSteps]
-		if when == UpgradeLast {
-			done = s.reference(script).BeforeUpgrade
-		}
-		script.Steps, script.Ending = script.Steps[:1], Immediate
-		for _, early := range script.variations(thoroughVariations) { // a quick worker may be done in some
-			work = append(work, model.DiffRows(done.Only(state.Stored), s.reference(early).Changes[AfterSteps])...)
-		}
+	for _, g := range append(s.glimpses(sc, UpgradeLast), s.glimpses(sc, UpgradeFirst)...) {
+		work = append(work, g.pending...)
 	}
 	return work
 }
@@ -137,58 +150,71 @@ func (j *judge) sharing(got state.Changes, diff comparison) *order {
 // outside of that work. The result of a GET request may have parts of both.
 func isShared(work, fromServer, fromWorker []compare.Difference) bool {
 	isStored := func(d compare.Difference) bool { return d.Table().Origin == state.Stored }
-	touches := func(d compare.Difference, all []compare.Difference) bool {
-		return slices.ContainsFunc(all, func(other compare.Difference) bool { return meet(d, other) })
-	}
 	isMoreThanWork := func(d compare.Difference) bool {
 		if d.Table().Origin == state.Read {
 			return touches(d, fromWorker)
 		}
-		isOther := func(column string) bool {
-			part := d
-			part.Columns = []string{column}
-			return !touches(part, work)
-		}
-		return !touches(d, work) || slices.ContainsFunc(d.Columns, isOther)
+		return apartFrom([]compare.Difference{d}, work) != nil
 	}
 	isWork := func(d compare.Difference) bool { return touches(d, work) }
 	return slices.ContainsFunc(fromServer, isStored) && slices.ContainsFunc(fromWorker, isStored) &&
 		!slices.ContainsFunc(fromServer, isMoreThanWork) && !slices.ContainsFunc(fromWorker, isWork)
 }
 
-// fallingBack returns an order if the old release has written a row too late for a backfill, and the new one is seen to
-// do without that: a GET request asks for each column that is left empty, and shows the row as it should be.
+// fallingBack returns an order if the old release has written a row too late for the migration, and the new one is seen
+// to do without that: a GET request asks for each column that is not migrated, and shows the row as it should be.
 func (j *judge) fallingBack(got state.Changes, diff comparison) *order {
 	sc := j.history.Scenario
 	if j.history.Queried == nil || !slices.Contains(sc.upgrades, UpgradeLast) {
 		return nil
 	}
-	before := j.reference(deployed(sc, UpgradeLast)).BeforeUpgrade
-	isShown := func(word string) bool { return holds(j.withoutIgnored(before.Only(state.Read)), word) }
-	if j.missing != nil || !slices.ContainsFunc(j.wordsSent(sc, j.reference(deployed(sc, UpgradeLast))), isShown) {
+	inOld := j.reference(deployed(sc, UpgradeLast))
+	isShown := func(word string) bool { return holds(j.withoutIgnored(inOld.BeforeUpgrade.Only(state.Read)), word) }
+	if j.missing != nil || !slices.ContainsFunc(j.wordsSent(sc, inOld), isShown) {
 		return nil
 	}
-	isOther := func(d compare.Difference) bool {
-		isUnexplained := func(column string) bool {
-			_, isFilled := d.Got.Raw.Value(column)
-			return isFilled || hasColumn(before, d.Table(), column) || !slices.Contains(j.history.Queried, strings.ToLower(column))
-		}
-		return d.Table().Origin != state.Stored || d.Columns == nil || slices.ContainsFunc(d.Columns, isUnexplained)
+	isUnasked := func(field string) bool {
+		column, _, _ := strings.Cut(field, ".")
+		return !slices.Contains(j.history.Queried, strings.ToLower(column))
 	}
 	for _, o := range j.allowed {
-		if o.script.Upgrade == UpgradeLast && !slices.ContainsFunc(diff(got, o), isOther) {
+		if o.script.Upgrade != UpgradeLast {
+			continue
+		}
+		fromOld := j.model.DiffRows(got, j.reference(o.script).BeforeUpgrade)
+		isOther := func(d compare.Difference) bool {
+			if d.Table().Origin != state.Stored || d.Fields() == nil {
+				return true
+			}
+			return touches(d, fromOld) || slices.ContainsFunc(d.Fields(), isUnasked)
+		}
+		if !slices.ContainsFunc(diff(got, o), isOther) {
 			return &o
 		}
 	}
 	return nil
 }
 
-// hasColumn reports whether a reading has written a value to a column of a table.
-func hasColumn(reading state.Changes, table *state.Delta, column string) bool {
-	return slices.ContainsFunc(reading, func(d *state.Delta) bool {
-		_, has := slices.Concat(d.Written()...).Value(column)
-		return has && d.ID() == table.ID()
-	})
+// touches reports whether a difference may be about the same column as one of some others.
+func touches(d compare.Difference, others []compare.Difference) bool {
+	return slices.ContainsFunc(others, func(other compare.Difference) bool { return meet(d, other) })
+}
+
+// apartFrom returns what is left of some differences without the columns and rows that some others are about.
+func apartFrom(all, others []compare.Difference) (left []compare.Difference) {
+	for _, d := range all {
+		isTouched := func(column string) bool {
+			part := d
+			part.Columns = []string{column}
+			return touches(part, others)
+		}
+		if d.Columns == nil && !touches(d, others) {
+			left = append(left, d)
+		} else if d.Columns = slices.DeleteFunc(slices.Clone(d.Columns), isTouched); len(d.Columns) > 0 {
+			left = append(left, d)
+		}
+	}
+	return left
 }
 
 // deployFindings returns what is wrong with a deploy apart from the effect of its request.

@@ -17,7 +17,8 @@ type History struct {
 	// Readings has the latest reading of a world that looks right. Otherwise it has the first reading that has stayed
 	// wrong, and all after it.
 	Readings []Reading
-	// Earliest has the first reading after the steps, from before the time for recovery. It may be nil.
+	// Earliest has the first reading after the steps, from before the time for recovery. It may be nil. In a
+	// relay, it is from between the two steps.
 	Earliest state.Changes
 	// EarliestAt is when Earliest was read.
 	EarliestAt time.Time

@@ -97,9 +97,10 @@ func (m interim) gaps(reading state.Changes) (findings []Finding) {
 			continue
 		}
 		i := slices.IndexFunc(sent, func(word string) bool {
-			return holds(state.Changes{d}, word) && holds(fresh, word) && !holds(result, word)
+			isMissing := holds(state.Changes{d}, word) && holds(fresh, word) && !holds(result, word)
+			return isMissing && !m.mayAwaitWork(d.Name, word)
 		})
-		if i < 0 || m.mayAwaitWork() {
+		if i < 0 {
 			continue
 		}
 		headline := fmt.Sprintf("%s lacks %q%s, although either release alone returns that", d.Name, sent[i], m.when())
@@ -108,9 +109,19 @@ func (m interim) gaps(reading state.Changes) (findings []Finding) {
 	return findings
 }
 
-// mayAwaitWork reports whether both releases run, and the request has work that may wait for the end of the deploy.
-func (m interim) mayAwaitWork() bool {
-	return m.Scenario.Rollout.IsMixed() && m.laterWork(m.Scenario) != nil
+// mayAwaitWork reports whether both releases run, and a GET request may need the later work of the write to show a
+// word. That work may wait for the end of the deploy.
+func (m interim) mayAwaitWork(request, word string) bool {
+	needsWork := func(when Upgrade) bool {
+		earliest := slices.MaxFunc(m.glimpses(m.Scenario, when), func(a, b glimpse) int {
+			return size(a.pending) - size(b.pending)
+		})
+		return !holds(resultOf(earliest.Changes, request), word)
+	}
+	if !m.Scenario.Rollout.IsMixed() || m.laterWork(m.Scenario) == nil {
+		return false
+	}
+	return needsWork(UpgradeLast) || needsWork(UpgradeFirst)
 }
 
 func (m interim) finding(kind, headline string, differences []plan.Difference) Finding {
@@ -119,37 +130,5 @@ func (m interim) finding(kind, headline string, differences []plan.Difference) F
 	return m.withRemark(Finding{
 		Kind: kind, Headline: headline, Signature: []string{name, anomaly.With, differences[0].Where},
 		Anomalies: []plan.Anomaly{anomaly.Adding(differences...)},
-	})
-}
-
-// IsRelay reports whether a scenario sends one write to the new release, and another that builds on it to the old one.
-func (sc *Scenario) IsRelay() bool { return sc.Rollout != nil && len(inputsOf(sc.Steps)) > 1 }
-
-// JudgeRelay returns the verdict on the data that such a scenario has left when the deploy is done. That may rightly be
-// a mix of what the releases write, so only the values that the client has sent are looked for.
-func (s *Spec) JudgeRelay(h History, r Reading) (Verdict, []Script) {
-	return ask(s, func(*profile) (v Verdict) {
-		sc := h.Scenario
-		m := interim{s, h, s.reference(deployed(sc, UpgradeLast)), s.reference(deployed(sc, UpgradeFirst))}
-		if s.missing != nil || h.Faults > 0 || h.Calls[len(h.Calls)-1].Outcome != Accepted {
-			return v
-		}
-		first, second := s.Actions[sc.Steps[0].Action].Name, s.Actions[sc.Steps[1].Action].Name
-		ofSecond := append(wordsOf(m.inOld.Sent[1]), sc.Steps[1].Value(len(s.Actions)))
-		for _, d := range s.withoutIgnored(m.inNew.Changes[AfterSteps]) {
-			got, inOld := r.Changes, m.inOld.Changes[AfterSteps]
-			if d.Origin == state.Read {
-				got, inOld = resultOf(got, d.Name), resultOf(inOld, d.Name)
-			}
-			for _, word := range s.wordsSent(sc, m.inOld) {
-				isUnknownToOld := slices.Contains(ofSecond, word) && !holds(inOld, word)
-				if columns := columnsWith(d, word); columns != nil && !holds(got, word) && !isUnknownToOld {
-					headline := fmt.Sprintf("%s lacks %q once the new release has served %s, and the old one %s",
-						d.Name, word, first, second)
-					return Verdict{Findings: []Finding{m.finding(results.LostEffect, headline, differencesOf(d.Name, columns, true))}}
-				}
-			}
-		}
-		return v
 	})
 }

@@ -97,26 +97,15 @@ func (m migration) lostWords(sent []string) (losses []loss) {
 // changedResults returns the parts of GET requests on which both releases agree, unless the data has been migrated.
 func (m migration) changedResults() (losses []loss) {
 	intended := m.model.DiffRows(m.before, m.fresh)
-	for _, d := range m.model.DiffRows(m.after, m.fresh) {
+	for _, d := range apartFrom(m.model.DiffRows(m.after, m.fresh), intended) {
 		if d.Table().Origin != state.Read {
 			continue
 		}
-		isIntended := func(d compare.Difference) bool {
-			return slices.ContainsFunc(intended, func(other compare.Difference) bool { return meet(d, other) })
-		}
-		columns := slices.DeleteFunc(slices.Clone(d.Columns), func(column string) bool {
-			part := d
-			part.Columns = []string{column}
-			return isIntended(part)
-		})
 		what := "other rows"
-		if len(columns) > 0 {
-			what = "another " + strings.Join(columns, " and ")
-		} else if d.Columns != nil || isIntended(d) {
-			continue
+		if d.Columns != nil {
+			what = "another " + strings.Join(d.Columns, " and ")
 		}
 		sentence := fmt.Sprintf("%s returns %s for %s than either release does alone", d.Table().Name, what, m.request)
-		d.Columns = slices.Concat(columns) // nil without any
 		losses = append(losses, loss{differences([]compare.Difference{d}), sentence})
 	}
 	return losses

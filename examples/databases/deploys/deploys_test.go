@@ -47,6 +47,15 @@ var movesTags = Release{
 	List: `SELECT title, name AS tag FROM posts LEFT JOIN tags ON post = id ORDER BY id`,
 }
 
+// marksTags stores each tag with a hash mark, and takes that off again by some expression.
+func marksTags(unmarked string) Release {
+	return Release{
+		Migration: `UPDATE posts SET tag = '#' || tag`,
+		Insert:    `INSERT INTO posts (title, tag) VALUES ($1, '#' || $2)`,
+		List:      `SELECT title, ` + unmarked + ` AS tag FROM posts ORDER BY id`,
+	}
+}
+
 func TestSafeDeploys(t *testing.T) {
 	need.Postgres(t)
 	for _, test := range []struct {
@@ -67,6 +76,7 @@ func TestSafeDeploys(t *testing.T) {
 		{"table is renamed behind a view", 2, Release{
 			Migration: `ALTER TABLE posts RENAME TO articles; CREATE VIEW posts AS SELECT * FROM articles`,
 		}},
+		{"both formats are read", 2, marksTags(`ltrim(tag, '#')`)},
 		{"column is renamed without an old replica", 1, renamesColumn},
 		{"column moves without an old replica", 1, movesTags},
 	} {
@@ -84,6 +94,7 @@ func TestUnsafeDeploys(t *testing.T) {
 	}{
 		{"old replica needs the old name", 2, renamesColumn, `^failing request: .* after the upgrade of 1 node`},
 		{"old replica writes after the copy", 2, movesTags, `GET /posts lacks "news" while both releases run`},
+		{"only the new format is read", 2, marksTags(`substr(tag, 2)`), `GET /posts lacks "news"`},
 		{"migration is forgotten", 1, Release{Insert: renamesColumn.Insert}, `from the new release`},
 		{"rows are deleted", 1, Release{Migration: `DELETE FROM posts WHERE tag IS NOT NULL`}, `nothing is left`},
 		{"column is not copied", 1, Release{

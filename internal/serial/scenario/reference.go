@@ -46,7 +46,12 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	}
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
-		ref.Changes[serial.AfterSteps], _ = f.readChanges() // without them, nothing is excused
+		var results state.Changes
+		if script.Upgrade != 0 {
+			results = f.readResults()
+		}
+		stored, _ := f.readChanges() // without them, nothing is excused
+		ref.Changes[serial.AfterSteps] = append(stored, results...)
 		return ref
 	}
 	if script.Ending == serial.Tracing {

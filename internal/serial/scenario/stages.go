@@ -84,6 +84,7 @@ func (c *check) takeRelay() {
 		return
 	}
 	time.Sleep(c.settle)
+	c.history.Earliest, _ = c.readChanges() // the last reading tells if that is impossible
 	if !stage.IsMixed() {
 		c.rollBack()
 	}
