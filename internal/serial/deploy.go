@@ -177,11 +177,12 @@ func (j *judge) fallingBack(got state.Changes, diff comparison) *order {
 		column, _, _ := strings.Cut(field, ".")
 		return !slices.Contains(j.history.Queried, strings.ToLower(column))
 	}
+	isOfFinalRequest := func(d compare.Difference) bool { return isInsert(d) && !d.IsOfElement() }
 	for _, o := range j.allowed {
 		if o.script.Upgrade != UpgradeLast {
 			continue
 		}
-		fromOld := j.model.DiffRows(got, j.reference(o.script).BeforeUpgrade)
+		fromOld := slices.DeleteFunc(j.model.DiffRows(got, j.reference(o.script).BeforeUpgrade), isOfFinalRequest)
 		isOther := func(d compare.Difference) bool {
 			if d.Table().Origin != state.Stored || d.Fields() == nil {
 				return true

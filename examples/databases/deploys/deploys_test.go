@@ -76,6 +76,11 @@ func TestSafeDeploys(t *testing.T) {
 		{"table is renamed behind a view", 2, Release{
 			Migration: `ALTER TABLE posts RENAME TO articles; CREATE VIEW posts AS SELECT * FROM articles`,
 		}},
+		{"read falls back from a backfill", 2, Release{
+			Migration: `ALTER TABLE posts ADD label text; UPDATE posts SET label = tag`,
+			Insert:    `INSERT INTO posts (title, tag, label) VALUES ($1, $2, $2)`,
+			List:      `SELECT title, coalesce(label, tag) AS tag FROM posts ORDER BY id`,
+		}},
 		{"both formats are read", 2, marksTags(`ltrim(tag, '#')`)},
 		{"column is renamed without an old replica", 1, renamesColumn},
 		{"column moves without an old replica", 1, movesTags},
