@@ -35,6 +35,7 @@ type injection struct {
 	scenario   *results.Scenario
 	isBaseline bool
 	isAtWrite  bool   // see faults.RequestFault.Writes
+	hasSequel  bool   // likewise
 	key, line  string // see faults.RequestFault
 	endings    *worker.Endings
 }

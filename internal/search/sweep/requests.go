@@ -152,7 +152,17 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 			list = append(list, next)
 		}
 	}
-	return append(list, r.untilJob(in, o)...)
+	return slices.Concat(list, shorterOutage(in, o), r.untilJob(in, o))
+}
+
+// shorterOutage returns the world in which the outage of an injection ends before the next call has failed too.
+func shorterOutage(in *injection, o *pool.Outcome) []*injection {
+	if !in.hasSequel || in.scenario.Purpose != results.Alone || o.Sweep.ShorterOutage == 0 {
+		return nil
+	}
+	shorter := *in
+	shorter.fault.For, shorter.hasSequel = o.Sweep.ShorterOutage, false
+	return []*injection{&shorter}
 }
 
 // nextRollout returns the world that goes one commit further than that of an injection.
@@ -230,7 +240,7 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 // aim gives an injection its fault, which is the depth-th of its world.
 func (in *injection) aim(f faults.RequestFault, depth int) {
 	in.fault, in.key, in.line, in.depth = f.SweptFault, f.Key, f.Line, depth
-	in.isAtWrite = f.Writes
+	in.isAtWrite, in.hasSequel = f.Writes, f.HasSequel
 	in.sites = []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
 }
 

@@ -18,6 +18,8 @@ type Sweep struct {
 	// OfRequest and Writes are set for a world of workload.Serial without faults, and OfRecovery for one with faults.
 	OfRequest, OfRecovery []RequestFault `json:",omitempty"`
 	Writes                []Write        `json:",omitempty"`
+	// ShorterOutage is for such a world with an outage. Unless it is 0, an outage of that length is worth a try too.
+	ShorterOutage time.Duration `json:",omitempty"`
 	// Functions are the user's functions that work for the scenario of such a world; see site.Path.
 	Functions []string `json:",omitempty"`
 	// Footprint is what that work touches.

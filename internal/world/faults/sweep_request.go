@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/world/footprint"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
@@ -25,6 +26,8 @@ type RequestFault struct {
 	Line string `json:",omitempty"`
 	// Writes says that the call changes something, and Later that an earlier call has done so.
 	Writes, Later bool
+	// HasSequel says that its node makes a later call to the same peer before the client has its response.
+	HasSequel bool `json:",omitempty"`
 	// Awaited says that the client has no response yet.
 	Awaited bool
 	// Volatile says that it crashes a server which need not keep what it has confirmed, such as a cache.
@@ -82,7 +85,7 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 	}
 	writes := pl.writeDetector()
 	if len(pl.in.begun) > 0 {
-		out.OfRecovery = pl.recoveryFaults(writes)
+		out.OfRecovery, out.ShorterOutage = pl.recoveryFaults(writes), pl.shorterOutage()
 		return
 	}
 	working := pl.workingCalls(writes)
@@ -102,6 +105,9 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 			Site: c.site.site(c.site.path), Line: hash(step), Writes: writes(c), Later: later,
 			Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
 		}
+		atCall.HasSequel = slices.ContainsFunc(calls, func(next *surveyedCall) bool {
+			return next.number > c.number && next.phase == Requesting && next.Node == c.Node && next.peer == c.peer
+		})
 		for i, st := range strikes {
 			if f, ok := pl.strikeAt(c, &st); ok && (st.effect != Stalled || c.Command() != "begin") {
 				atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], i))
@@ -176,6 +182,25 @@ func (pl *Planner) recoveryFaults(writes func(*surveyedCall) bool) (list []Reque
 		}
 	}
 	return list
+}
+
+// shorterOutage returns the length of an outage that fails a call in spite of a library's retries, but not the call
+// after it. Only that shows an error which the program drops. If it has dropped one, at least two calls have failed
+// before its response. It returns 0 if the world has had no outage, or if no library has waited for its end.
+func (pl *Planner) shorterOutage() time.Duration {
+	const shortestWait = 20 * time.Millisecond // a refused connection takes up to 4 ms
+	f := pl.in.begun[0]
+	i := slices.IndexFunc(pl.survey.calls, func(c *surveyedCall) bool {
+		return c.Kind == site.Answer && c.at >= f.Began && slices.Contains(pl.Clients, c.peer)
+	})
+	if !f.Fault.IsOutage() || i < 0 {
+		return 0
+	}
+	waited := pl.survey.calls[i].at - f.Began
+	if waited < shortestWait || waited >= f.Fault.For {
+		return 0
+	}
+	return (waited * 3 / 4).Truncate(time.Millisecond)
 }
 
 // serverCrashes returns a power failure for each server that has confirmed a write without syncing it. That comes

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/terrella-go/terrella/sim"
 )
 
 const forEver = 1000 * time.Hour
@@ -211,4 +213,27 @@ func TestErrorThatIsDroppedAfterRetries(t *testing.T) {
 		}
 		return nil
 	}}.test(t, `^lost effect: `)
+}
+
+// An outage that outlasts the retries of both calls fails the request, so only a shorter one shows the bug.
+func TestErrorThatIsDroppedBeforeAnotherCall(t *testing.T) {
+	counting := func(dropsError bool) shop {
+		return shop{storm: sim.Storm{Kinds: []string{"resets"}}, order: func(db *database, key string) error {
+			patiently := func(transaction func(*data)) (err error) {
+				for tries := 1; tries <= 5; tries++ {
+					if err = db.do(transaction); err == nil {
+						break
+					}
+					time.Sleep(50 * time.Millisecond)
+				}
+				return err
+			}
+			if err := patiently(func(d *data) { d.Counted = 1 }); err != nil && !dropsError {
+				return err
+			}
+			return patiently(func(d *data) { d.place(key) })
+		}, accept: "unfinished request"}
+	}
+	counting(true).test(t, `^partial effect: State.counted is NULL`)
+	counting(false).test(t, "")
 }
