@@ -79,6 +79,8 @@ type Response struct {
 	Body string `json:",omitempty"`
 	// Status is the HTTP status, or 0.
 	Status int `json:",omitempty"`
+	// Cookies has a line such as "sid=7" for each that an accepted request has set. Only their tokens are checked.
+	Cookies string `json:",omitempty"`
 	// Redirect is zero unless the request was a write that has led to another page.
 	Redirect Redirect `json:",omitzero"`
 	// LoggedOut says that the request was refused with 401 or 403, or by a redirect to the login.

@@ -3,6 +3,8 @@ package serial
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -27,15 +29,16 @@ func (s *Spec) lostTokens(h History, r Reading) []Finding {
 	}
 	anomaly := s.Anomaly(results.PartialEffect, h.Scenario, h.Interruptions > 0)
 	anomaly.Client = plan.SawAccepted
-	if t.Row.Table.Origin != state.Response && j.hasOpenCall() {
+	if t.Table.Origin != state.Response && j.hasOpenCall() {
 		anomaly.Client = plan.SawError
 	}
 	f := Finding{
 		Kind: results.PartialEffect, Signature: []string{t.Holder.Table + " lacks a token"}, ofResponses: true,
 		Anomalies: []plan.Anomaly{anomaly.Adding(differencesOf(t.Holder.Table, nil, true)...)},
 		Headline: fmt.Sprintf("%s has a token that is not stored, but it is in %s in any serial order",
-			nameIn(t.Row.Table.Name, t.Column), t.Holder.Table),
+			nameIn(t.Table.Name, t.Column), t.Holder.Table),
 	}
+	f.Remark = "If nobody sends that value back, add the table to Ignore."
 	f.Lead = j.lead(j.nearest(r.Changes))
 	return []Finding{f}
 }
@@ -48,14 +51,28 @@ func (j *judge) lostToken(got state.Changes) (lost compare.Token, ok bool) {
 		}
 		r := j.reference(o.script)
 		seen, wanted := j.responsesIn(o)
-		own := j.model.Tokens(j.withResponses(got, j.history.Began, seen), j.history.ShortLived)
-		usual := j.model.Tokens(j.withResponses(r.Changes[j.stage], r.Began, wanted), r.ShortLived)
+		own := j.tokens(got, j.history.Began, seen, j.history.ShortLived)
+		usual := j.tokens(r.Changes[j.stage], r.Began, wanted, r.ShortLived)
 		lost, ok = compare.LostToken(own, j.comparedTokens(usual), j.history.ShortLived)
 		if !ok {
 			break
 		}
 	}
 	return lost, ok
+}
+
+// tokens returns those of a run with some data and some calls.
+func (j *judge) tokens(data state.Changes, began time.Time, calls []Call, r compare.Record) []compare.Token {
+	var cookies state.Changes
+	for _, c := range calls {
+		d := &state.Delta{Table: j.responseTable(c.Action), Began: began}
+		for cookie := range strings.Lines(c.Cookies) {
+			name, value, _ := strings.Cut(cookie, "=")
+			d.Insert(state.Row{{Column: "the cookie " + name, Value: value}}, c.Done)
+		}
+		cookies = append(cookies, d)
+	}
+	return j.model.Tokens(j.withResponses(data, began, calls), cookies, r)
 }
 
 // comparedTokens leaves out the tokens whose tables the test ignores.

@@ -17,7 +17,8 @@ func recordOf(left time.Duration, keys ...string) (r compare.Record) {
 	r.Add(nil, nil, epoch)
 	var rows []state.ShortLived
 	for _, key := range keys {
-		rows = append(rows, state.ShortLived{Table: "reset:*", Row: state.Row{}.With("key", "reset:"+key), Left: left})
+		row := state.Row{}.With("key", "reset:"+key)
+		rows = append(rows, state.ShortLived{Table: "reset:*", Row: row, Own: row, Left: left})
 	}
 	r.Add(rows, nil, epoch.Add(time.Minute))
 	return r
@@ -39,6 +40,27 @@ func mailingToken(life time.Duration, tables ...string) program {
 	return p
 }
 
+// givingToken returns a program that puts a token into its response. Its short-lived row may only have a copy of that.
+func givingToken(respond func(token string) Response, isCopy bool) program {
+	p := programOf(writing("forgot", "users: name=$").responding(func(s *shop) Response {
+		return respond(s.draw(tokens...))
+	}))
+	p.adjust = func(script Script, r *Reference) {
+		token := (&shop{script: script}).draw(tokens...)
+		r.ShortLived = recordOf(time.Hour, token)
+		r.ShortLived.Words[token] = compare.Holder{Table: "reset:*", Left: time.Hour, IsOwn: !isCopy}
+	}
+	return p
+}
+
+func inBody(token string) Response { return successWith(`{"token": "` + token + `"}`) }
+
+func inCookie(token string) Response {
+	r := success200
+	r.Cookies = "sid=" + token + "\n"
+	return r
+}
+
 // withKeys gives a history some short-lived keys. Its mail is first read together with them.
 func withKeys(keys ...string) func(*History, data) {
 	return func(h *History, _ data) {
@@ -55,7 +77,7 @@ var mailedToken = data{stock(10), "mail: code=a0b1c2d3e4"}
 
 // tokenRows say when a short-lived row is missed.
 var tokenRows = []verdictRow{{
-	name:    "a token that is handed out has to be stored",
+	name:    "a token that is mailed has to be stored",
 	program: mailingToken(time.Hour), steps: alone("forgot"), responses: got(success200),
 	end: mailedToken, more: withKeys(),
 	want: []found{{results.PartialEffect, plan.SawAccepted, "-reset:*"}},
@@ -80,6 +102,20 @@ var tokenRows = []verdictRow{{
 	name:    "a short-lived copy of a lasting row is a cache",
 	program: mailingToken(time.Hour, "resets"), steps: alone("forgot"), responses: got(success200),
 	end: withRows(mailedToken, "resets: code=a0b1c2d3e4"), more: withKeys(),
+}, {
+	name:    "a token in a cookie has to be stored",
+	program: givingToken(inCookie, false), steps: alone("forgot"), responses: got(inCookie("a0b1c2d3e4")),
+	end: data{stock(10), "users: name=value-1"}, more: withKeys(),
+	want: []found{{results.PartialEffect, plan.SawAccepted, "-reset:*"}},
+}, {
+	name:    "a token in a body has to be stored",
+	program: givingToken(inBody, false), steps: alone("forgot"), responses: got(inBody("a0b1c2d3e4")),
+	end: data{stock(10), "users: name=value-1"}, more: withKeys(),
+	want: []found{{results.PartialEffect, plan.SawAccepted, "-reset:*"}},
+}, {
+	name:    "the copy of a response is no record of its tokens",
+	program: givingToken(inBody, true), steps: alone("forgot"), responses: got(inBody("a0b1c2d3e4")),
+	end: data{stock(10), "users: name=value-1"}, more: withKeys(),
 }, {
 	name:    "a test may ignore the table of a token",
 	program: mailingToken(time.Hour).ignoring("reset:*"), steps: alone("forgot"), responses: got(success200),

@@ -181,6 +181,7 @@ type reply struct {
 	body     string
 	status   int
 	redirect serial.Redirect
+	cookies  string
 	// Other actions may refer to these.
 	answer requests.Answer
 	value  any
@@ -189,6 +190,7 @@ type reply struct {
 func (r reply) accepted() serial.Response {
 	return serial.Response{
 		Outcome: serial.Accepted, Text: "accepted", Body: r.body, Status: r.status, Redirect: r.redirect,
+		Cookies: r.cookies,
 	}
 }
 
@@ -275,8 +277,20 @@ func (s *serialClients[C]) exchange(
 	default:
 		return reply{}, err
 	}
-	out.answer, out.value = got.answer(), out.body
+	out.answer, out.value, out.cookies = got.answer(), out.body, cookiesOf(got)
 	return out, nil
+}
+
+// cookiesOf returns the cookies that the response to a request has set, which may have been a redirect.
+func cookiesOf(e exchange) (lines string) {
+	own := e.response
+	if e.Location != nil {
+		own = &http.Response{Header: e.Header}
+	}
+	for _, c := range own.Cookies() {
+		lines += c.Name + "=" + c.Value + "\n"
+	}
+	return lines
 }
 
 // known returns the responses that an action may refer to.

@@ -26,6 +26,8 @@ type Record struct {
 type Holder struct {
 	Table string        `json:",omitempty"`
 	Left  time.Duration `json:",omitempty"`
+	// IsOwn says that the word is in [state.ShortLived.Own].
+	IsOwn bool `json:",omitempty"`
 }
 
 // minTokenLen is the length of the shortest codes that people get.
@@ -40,10 +42,17 @@ func (r *Record) Add(shortLived []state.ShortLived, lasting state.State, now tim
 	fresh := make(map[string]Holder)
 	for _, s := range shortLived {
 		for word := range wordsOf(s.Row) {
-			if _, isKnown := r.Words[word]; !isKnown && len(word) >= minTokenLen {
-				r.Words[word], fresh[word] = Holder{}, Holder{strings.ReplaceAll(s.Table, word, "*"), s.Left}
+			if _, isKnown := r.Words[word]; isKnown || len(word) < minTokenLen {
+				continue
+			}
+			isOwn := mentions(s.Own, func(other string) bool { return other == word })
+			if !fresh[word].IsOwn {
+				fresh[word] = Holder{strings.ReplaceAll(s.Table, word, "*"), s.Left, isOwn}
 			}
 		}
+	}
+	for word := range fresh {
+		r.Words[word] = Holder{}
 	}
 	if isStart || len(fresh) == 0 {
 		return
@@ -80,82 +89,107 @@ func (r *Record) longestGap(until time.Time) (longest time.Duration) {
 	return longest
 }
 
-// A Token is a random value in a response, or in what a program has sent to somebody else.
+// A Token is a random word in a response, or in what a program has sent to somebody else.
 type Token struct {
-	Row    *Row
+	Table  *state.Delta
 	Column string
-	// Holder is zero unless a short-lived row is its only record. IsStored says that it has any record.
-	Holder   Holder
-	IsStored bool
+	// Holder is zero unless a short-lived row is its only record.
+	Holder Holder
+
+	isStored bool // anywhere
+	seen     time.Time
 }
 
-// Tokens returns those of a run.
-func (m *Model) Tokens(run state.Changes, r Record) (all []Token) {
-	var handedOut []*Row
-	stored := make(map[string]bool)
-	for _, d := range m.split(m.WithKeys(run.Only(state.Stored, state.Response))) {
-		if d.Sent || d.Origin == state.Response {
-			handedOut = append(handedOut, m.Written(d)...)
+// A search finds out where a run has stored its tokens.
+type search struct {
+	Record
+	// lasting has the words that the run has written to other rows, and lengths those of the record's words.
+	lasting map[string]bool
+	lengths []int
+}
+
+// Tokens returns those of a run. All words of its cookies count as random.
+func (m *Model) Tokens(run, cookies state.Changes, r Record) (all []Token) {
+	s, tables := search{Record: r, lasting: make(map[string]bool)}, m.split(m.WithKeys(run))
+	for word := range r.Words {
+		s.lengths = append(s.lengths, len(word))
+	}
+	s.lengths = slices.Compact(slices.Sorted(slices.Values(s.lengths)))
+	for _, d := range tables.Only(state.Stored) {
+		for _, row := range d.Written() {
+			if d.Sent { // an outside API keeps the ids that it gives out
+				row = slices.DeleteFunc(slices.Clone(row), func(c state.Cell) bool {
+					return !strings.HasPrefix(c.Column, state.IssuedColumn)
+				})
+			}
+			for word := range wordsOf(row) {
+				s.lasting[word] = true
+			}
+		}
+	}
+	for _, d := range tables {
+		if !d.Sent && d.Origin != state.Response {
 			continue
 		}
-		for word := range wordsOf(d.Written()...) {
-			stored[word] = true
+		for _, row := range m.Written(d) {
+			for _, c := range randomWordsOf(row) {
+				all = append(all, s.token(row, c.Column, c.Value))
+			}
 		}
 	}
-	var lengths []int
-	for word := range r.Words {
-		lengths = append(lengths, len(word))
-	}
-	lengths = slices.Compact(slices.Sorted(slices.Values(lengths)))
-	for _, row := range handedOut {
-		random := randomWordsOf(row)
-		for _, column := range state.Columns(random) {
-			t := Token{Row: row, Column: column}
-			for _, c := range random {
-				if c.Column == column {
-					t.lookFor(append(formsOf(c.Value, lengths), c.Value), stored, r)
-				}
+	for _, d := range cookies {
+		for _, row := range rawRows(d).written {
+			for word := range wordsOf(row.Raw) {
+				all = append(all, s.token(row, row.Raw[0].Column, word))
 			}
-			all = append(all, t)
 		}
 	}
 	return all
 }
 
-// lookFor notes where some forms of one of the token's words are stored.
-func (t *Token) lookFor(forms []string, stored map[string]bool, r Record) {
-	if slices.ContainsFunc(forms, func(form string) bool { return stored[form] }) {
-		t.IsStored = true
-		return
+func (s search) token(row *Row, column, word string) Token {
+	t := Token{Table: row.Table, Column: column, seen: row.Seen(column)}
+	forms := append(formsOf(word, s.lengths), word)
+	switch {
+	case len(word) < minTokenLen:
+		return t
+	case slices.ContainsFunc(forms, func(form string) bool { return s.lasting[form] }):
+		t.isStored = true
+		return t
 	}
 	for _, form := range forms {
-		holder, isStored := r.Words[form]
-		t.Holder, t.IsStored = cmp.Or(t.Holder, holder), t.IsStored || isStored
+		holder, isStored := s.Words[form]
+		t.isStored = t.isStored || isStored
+		// The id of a request may get into a rate limit or a cached response, although no client ever sends it back.
+		if holder.IsOwn || row.Table.Sent {
+			t.Holder = cmp.Or(t.Holder, holder)
+		}
 	}
+	return t
 }
 
 // LostToken returns a token that a run has handed out without storing it, with the holder that it has in a reference.
 func LostToken(got, want []Token, r Record) (_ Token, ok bool) {
 	for _, wanted := range want {
+		if wanted.Holder.Left == 0 {
+			continue
+		}
 		var lost Token
-		surplus := 0 // of the tokens that are stored, among those that look like the wanted one
-		for _, t := range got {
-			switch {
-			case !t.looksLike(wanted):
-			case t.IsStored:
+		surplus := 0 // of the stored tokens in that column
+		for _, t := range wanted.peersIn(got) {
+			mayHaveExpired := r.longestGap(t.seen) >= wanted.Holder.Left
+			if t.isStored || mayHaveExpired {
 				surplus++
-			case r.longestGap(t.Row.Seen(t.Column)) >= wanted.Holder.Left: // it may have expired before any reading
-				surplus++
-			default:
+			} else {
 				lost = t
 			}
 		}
-		for _, t := range want {
-			if t.looksLike(wanted) && t.Holder.Left > 0 {
+		for _, t := range wanted.peersIn(want) {
+			if t.isStored {
 				surplus--
 			}
 		}
-		if lost.Row != nil && surplus < 0 {
+		if lost.Table != nil && surplus < 0 {
 			lost.Holder = wanted.Holder
 			return lost, true
 		}
@@ -163,4 +197,9 @@ func LostToken(got, want []Token, r Record) (_ Token, ok bool) {
 	return Token{}, false
 }
 
-func (t Token) looksLike(other Token) bool { return t.Column == other.Column && t.Row.Same(other.Row) }
+// peersIn returns those of some tokens that are in the same column.
+func (t Token) peersIn(all []Token) []Token {
+	return slices.DeleteFunc(slices.Clone(all), func(other Token) bool {
+		return other.Column != t.Column || other.Table.ID() != t.Table.ID()
+	})
+}

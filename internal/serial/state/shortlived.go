@@ -6,6 +6,9 @@ import "time"
 type ShortLived struct {
 	Table string
 	Row   Row
+	// Own has the cells by which a program finds the row, or which it stores by themselves. A member of a set is none of
+	// those, and neither is a field of nested JSON.
+	Own Row
 	// Left is how long it still lives.
 	Left time.Duration
 }

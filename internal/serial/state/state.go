@@ -67,6 +67,9 @@ func (s *State) Table(like Table) *Table {
 	return &like
 }
 
+// IssuedColumn has, in a request that an outside API has accepted, the ids which that API has given out.
+const IssuedColumn = "(response)"
+
 // A Row has a cell for each value that is not NULL. The fields of JSON are columns too, such as
 // "payload.sku". The elements of a list have one column, so a row may have that column several times.
 type Row []Cell

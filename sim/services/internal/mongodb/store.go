@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
@@ -90,7 +91,10 @@ func (s *store) read() (state.State, error) {
 	lasting, shortLived := s.expiry.Split(documents, now)
 	s.shortLived = nil
 	for _, d := range shortLived {
-		s.shortLived = append(s.shortLived, state.ShortLived{Table: d.name, Row: d.row(), Left: d.deadline.Sub(now)})
+		own := slices.DeleteFunc(d.row(), func(c state.Cell) bool { return strings.Contains(c.Column, ".") })
+		s.shortLived = append(s.shortLived, state.ShortLived{
+			Table: d.name, Row: d.row(), Own: own, Left: d.deadline.Sub(now),
+		})
 	}
 	return tablesOf(collections, s.expiry.Complete(lasting, now)), nil
 }

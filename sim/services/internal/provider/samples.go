@@ -95,7 +95,7 @@ func (a *API) fill(c *Call, s *Sample) (string, error) {
 		return "", fmt.Errorf("the sample response of the fake can't be filled: %w", err)
 	}
 	var ids state.Row
-	for _, field := range (state.Row{}).With("(response)", body) {
+	for _, field := range (state.Row{}).With(state.IssuedColumn, body) {
 		if strings.Contains(field.Value, number) {
 			ids = append(ids, field)
 		}

@@ -137,7 +137,12 @@ func (s *store) noteShortLived(c connection, keys []key, now time.Time) error {
 			continue
 		}
 		for _, row := range k.rows() {
-			s.shortLived = append(s.shortLived, state.ShortLived{Table: k.Family(), Row: row, Left: k.deadline.Sub(now)})
+			own := slices.DeleteFunc(slices.Clone(row), func(c state.Cell) bool {
+				return c.Column != state.FamilyColumn && c.Column != "value"
+			})
+			s.shortLived = append(s.shortLived, state.ShortLived{
+				Table: k.Family(), Row: row, Own: own, Left: k.deadline.Sub(now),
+			})
 		}
 	}
 	return nil
