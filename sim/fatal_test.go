@@ -224,6 +224,9 @@ func TestKilledGoroutinesLeaveNoThreads(t *testing.T) {
 }
 
 func TestStacksCountAsMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: on a busy core, it takes a minute to reach the limit")
+	}
 	var waitDeep func(depth int) byte
 	waitDeep = func(depth int) byte {
 		var frame [1 << 10]byte

@@ -55,6 +55,23 @@ var unsafeChanges = []change{
 	{name: "old replica needs a column", want: `failing request: .* while both releases run`,
 		migration: `ALTER TABLE orders RENAME item TO sku`,
 		edits:     [][3]string{{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"}}},
+	{name: "only replica starts before the old one stops", want: `failing request: .* while both releases run`,
+		migration: `ALTER TABLE orders RENAME item TO sku`,
+		edits: [][3]string{
+			{"compose.yaml", "replicas: 2", "update_config: { order: start-first }"},
+			{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"},
+		}},
+	{name: "program is deployed without a compose file", want: `GET /orders lacks "value-1" while both releases run`,
+		edits: [][3]string{
+			{"check/data_test.go", "sim/compose", "sim/services"},
+			{"check/data_test.go", `stack := compose.Up(w, "../compose.yaml")`, `
+				db := services.Postgres(w, "db", services.Schema("../migrations/1.sql"))
+				w.Deploy(sim.Deployment{Name: "api", Program: "example.com/shop", Args: []string{"api"},
+					Env: []string{"DATABASE_URL=" + db.URL()}, Replicas: 2, Ports: []int{8080}})`},
+			{"check/data_test.go", `stack.URL("api")`, `"api:8080"`},
+			{"main.go", "VALUES ($1, $2, $3)", "VALUES (reverse($1), $2, $3)"},
+			{"main.go", "SELECT item", "SELECT reverse(item) AS item"},
+		}},
 	{name: "setting changes with the worker", want: `(?s)during a deploy → accepted\s+rows missing from shipments`,
 		edits: [][3]string{{"compose.yaml", "placed", "open"}, {"main.go", "'placed'", "'open'"},
 			{"main.go", `known = ""`, `known = "open"`}}},

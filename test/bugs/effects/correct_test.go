@@ -54,7 +54,7 @@ func countAttempt(db *database, o *order) {
 
 func TestCounterOfAttempts(t *testing.T) {
 	s := shop{work: leasing(10*time.Second, countAttempt)}
-	s.test(t, `^no serial order: orders.attempts is 2`)
+	s.under(resets...).test(t, `^no serial order: orders.attempts is 2`)
 	s.ignore = []string{"orders.attempts"}
 	s.test(t, "")
 }
@@ -96,12 +96,13 @@ func TestAttemptsOfAJobQueue(t *testing.T) {
 		})
 	}
 	queued(func(db *database, j *job) { finish(db, j, charge(j.key())) }).test(t, "")
-	queued(func(db *database, j *job) { finish(db, j, charge(rand.Text())) }).test(t, `^duplicated effect: POST pay`)
+	withoutKey := queued(func(db *database, j *job) { finish(db, j, charge(rand.Text())) })
+	withoutKey.under(resets...).test(t, `^duplicated effect: POST pay`)
 	queued(func(db *database, j *job) { // it does the work, but ends in another state
 		if finish(db, j, charge(j.key())); j.Attempts > 1 && j.State == "done" {
 			db.retry(func(*data) { j.State = "failed" })
 		}
-	}).test(t, `^partial effect: jobs\.`)
+	}).under(resets...).test(t, `^partial effect: jobs\.`)
 }
 
 // lead renews the row of a leader all the time, and ships the orders in its own name.
@@ -127,7 +128,7 @@ func TestTableOfLeases(t *testing.T) {
 		return db.do(func(d *data) { d.Leaders[0].Orders += 3 })
 	})
 	s.leader = lead
-	s.test(t, `^partial effect: leaders.orders is 0`)
+	s.under(resets...).test(t, `^partial effect: leaders.orders is 0`)
 }
 
 func TestNoiseComesAfterGraverFindings(t *testing.T) {
@@ -153,11 +154,11 @@ func saga(restocked int) shop {
 
 func TestSagaThatCompensates(t *testing.T) {
 	correct, forgetful := saga(2), saga(0)
-	correct.test(t, `^partial effect: `)
+	correct.under(resets...).test(t, `^partial effect: `)
 	correct.ignore = []string{"orders.status=cancelled"}
 	correct.test(t, "")
 	forgetful.ignore = correct.ignore
-	forgetful.test(t, `^partial effect: `)
+	forgetful.under(resets...).test(t, `^partial effect: `)
 }
 
 func TestRepeatsThatAreHarmless(t *testing.T) {
@@ -172,7 +173,7 @@ func TestRepeatsThatAreHarmless(t *testing.T) {
 		ship(db, o)
 		notify(db, o)
 	})
-	s.test(t, `^partial effect: POST pay.example/events lacks a row`)
+	s.under(resets...).test(t, `^partial effect: POST pay.example/events lacks a row`)
 }
 
 func TestResponseThatIsAhead(t *testing.T) {
@@ -189,5 +190,5 @@ func TestResponseThatIsAhead(t *testing.T) {
 		}
 		return "placed"
 	}
-	s.test(t, `^no serial order: status of response .* is cancelled`)
+	s.under(resets...).test(t, `^no serial order: status of response .* is cancelled`)
 }

@@ -82,42 +82,52 @@ func withRequests(s shop, requests ...string) shop {
 	return s
 }
 
+var resets = []string{"reset-conns"}
+
 // besideKnown has programs with known findings, each with a second bug that differs in one way.
 var besideKnown = map[string]struct {
 	known, worse shop
-	findings     int    // in the baseline
-	want         string // matches the list of new findings
+	findings     int      // in the baseline
+	want         string   // matches the list of new findings
+	kinds        []string // of faults; nil stands for those of the shop
 }{
 	"table": {
 		inSteps(passOn, audit), inSteps(passOn, audit, notify), 1,
 		`partial effect: POST /orders/\$value, after an error\s+rows missing from POST pay.example/events\n`,
+		nil,
 	},
 	"response": {
 		inSteps(passOn, audit), inSteps(func(error) error { return nil }, audit), 1,
 		`partial effect: POST /orders/\$value → accepted\s+rows missing from audit\n`,
+		resets,
 	},
 	"kind": {
 		inSteps(passOn, audit), inSteps(passOn, func(db *database, key string) error {
 			return db.retry(func(d *data) { d.Audit = append(d.Audit, key) })
 		}), 1, `duplicated effect: POST /orders/\$value → accepted\s+extra rows in audit\n`,
+		resets,
 	},
 	"request": {
 		withRequests(inSteps(passOn, audit), "POST /orders/$value"),
 		withRequests(inSteps(passOn, audit), "POST /orders/$value", "POST /orders/gift-$value"), 1,
 		`partial effect: POST /orders/gift-\$value, after an error\s+rows missing from audit\n`,
+		resets,
 	},
 	"column": {
 		racing(false), racing(true), 1,
 		`no serial order: POST /orders/\$value racing with POST /orders/\$value → accepted\s+` +
 			`wrong values in State.counted\n`,
+		[]string{"stall"},
 	},
 	"duplicate": {
 		repeating(audit), repeating(audit, notify), 1,
 		`duplicated effect: POST /orders/\$value → accepted\s+extra rows in POST pay.example/events\n`,
+		nil,
 	},
 	"panic": {
 		panicking(func() { _ = new(data).Orders[0] }), panicking(func() { _ = new(order).Deleted.Unix() }), 1,
 		`panic: POST /orders/\$value\s+panic in .* nil pointer dereference\n`,
+		resets,
 	},
 }
 
@@ -130,6 +140,9 @@ func TestShopInDirectory(t *testing.T) {
 	s := besideKnown[name].known
 	if isWorse {
 		s = besideKnown[name].worse
+	}
+	if kinds := besideKnown[name].kinds; kinds != nil {
+		s = s.under(kinds...)
 	}
 	s.test(t, "")
 }

@@ -244,6 +244,12 @@ func (s shop) serve(db *database) error {
 	return http.ListenAndServe(":80", mux)
 }
 
+// under returns a shop that gets only some kinds of faults, which saves time where a test needs no others.
+func (s shop) under(kinds ...string) shop {
+	s.storm.Kinds = kinds
+	return s
+}
+
 // test expects a failure that matches a pattern, or none for "".
 func (s shop) test(t *testing.T, expect string) {
 	if runtime.GOOS != "linux" {
