@@ -231,6 +231,21 @@ func (s *Spec) deployFindings(h History) []Finding {
 	return append(s.failuresOfRelease(sc, inOld, inNew), s.lossesOfMigration(sc)...)
 }
 
+// JudgeUnsent returns the verdict on a rollout whose request can't be sent at its stage. That may be the only stage of a
+// new request, which still has to work after the deploy.
+func (s *Spec) JudgeUnsent(sc *Scenario) (Verdict, []Script) {
+	return ask(s, func(*profile) Verdict {
+		v, inOld := Verdict{Warnings: []string{sc.NotDeployed}}, s.reference(deployed(sc, UpgradeLast))
+		if sc.IsRelay() || inOld.SetupError != "" {
+			return v
+		}
+		if inNew := s.reference(deployed(sc, UpgradeFirst)); s.missing == nil {
+			v.Findings = s.failuresOfRelease(sc, inOld, inNew)
+		}
+		return v
+	})
+}
+
 func failureOfDeploy(name, with, result string) Finding {
 	return Finding{
 		Kind: results.FailingRequest, Signature: []string{name, with}, Headline: name + " gets " + result,
@@ -239,12 +254,18 @@ func failureOfDeploy(name, with, result string) Finding {
 	}
 }
 
-// failuresOfRelease returns a finding for each request that works with the old release, and fails with the new one.
+// failuresOfRelease returns a finding for each request that works before the deploy or without one, and fails after it.
 func (s *Spec) failuresOfRelease(sc *Scenario, inOld, inNew *Reference) (findings []Finding) {
 	const when = " from the new release, although it works with the old one"
-	if inOld.Responses[0].Outcome == Accepted && inNew.Responses[0].Outcome != Accepted {
-		name := s.Actions[sc.Steps[0].Action].Name
-		findings = append(findings, failureOfDeploy(name, plan.WithRelease, inNew.Responses[0].describe()+when))
+	const forOldData = " from the new release for data that the old one has prepared, although it works with its own"
+	name, response := s.Actions[sc.Steps[0].Action].Name, inNew.Responses[0]
+	switch {
+	case response.Outcome == Accepted:
+	case inOld.Responses[0].Outcome == Accepted:
+		findings = append(findings, failureOfDeploy(name, plan.WithRelease, response.describe()+when))
+	case response.Outcome == Unsent: // it refers to a field that the responses of the old release lack
+	case s.hasAcceptedTrial(sc):
+		findings = append(findings, failureOfDeploy(name, plan.WithRelease, response.describe()+forOldData))
 	}
 	for _, d := range inOld.BeforeUpgrade.Only(state.Read) {
 		_, failsInOld := statusOf(inOld.BeforeUpgrade, d.Name)
@@ -253,6 +274,13 @@ func (s *Spec) failuresOfRelease(sc *Scenario, inOld, inNew *Reference) (finding
 		}
 	}
 	return findings
+}
+
+// hasAcceptedTrial reports whether the request of a rollout is accepted after the same setup without any deploy.
+func (s *Spec) hasAcceptedTrial(sc *Scenario) bool {
+	return slices.ContainsFunc(s.profiled.trials[sc.Steps[0].Action], func(t *trial) bool {
+		return t.response.Outcome == Accepted && slices.Equal(t.setup, sc.Setup)
+	})
 }
 
 // resultOf returns the result of one GET request in a reading.

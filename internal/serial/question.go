@@ -39,6 +39,7 @@ const (
 	Suspicion                     // [Suspects.Remaining], of all workers
 	InterimJudgement              // [Spec.JudgeMeanwhile]
 	RelayJudgement                // [Spec.JudgeRelay]
+	UnsentJudgement               // [Spec.JudgeUnsent]
 )
 
 // Answer answers a question of a world with some scenario.
@@ -62,6 +63,8 @@ func (s *Spec) Answer(sc *Scenario, q Question) (answer any, missing []Script) {
 		return s.JudgeMeanwhile(h, q.Reading)
 	case RelayJudgement:
 		return s.JudgeRelay(h, q.Reading)
+	case UnsentJudgement:
+		return s.JudgeUnsent(sc)
 	case BlockedCall:
 		return s.Blocked(h)
 	case Likeness:

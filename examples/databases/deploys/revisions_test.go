@@ -78,6 +78,22 @@ var unsafeChanges = []change{
 	{name: "no listed read asks for a backfill", want: `orders.cents is NULL`,
 		migration: `ALTER TABLE orders ADD cents int; UPDATE orders SET cents = price * 100`,
 		edits:     [][3]string{{"main.go", "status) VALUES ($1, $2, $3)", "status, cents) VALUES ($1, $2, $3, $2::int * 100)"}}},
+	{name: "new request lacks a backfill", want: `PUT /gift gets .* for data that the old one has prepared`,
+		migration: `ALTER TABLE orders ADD wrapped bool`,
+		edits: [][3]string{
+			{"main.go", "status) VALUES ($1, $2, $3)", "status, wrapped) VALUES ($1, $2, $3, false)"},
+			{"main.go", "return http.Listen", `
+			http.HandleFunc("PUT /gift", func(w http.ResponseWriter, r *http.Request) {
+				tag, _ := db.Exec(r.Context(), "UPDATE orders SET wrapped = true WHERE NOT wrapped")
+				if tag.RowsAffected() == 0 {
+					w.WriteHeader(422)
+				}
+			})
+			return http.Listen`},
+			{"compose.yaml", "replicas: 2", "replicas: 1"},
+			{"check/data_test.go", "Storm:", "NoRollback: true, Storm:"},
+			{"check/data_test.go", `price=25"`, `price=25", "PUT /gift"`},
+		}},
 	{name: "copied rows overtake their sequence", want: `the sequence of orders.id is behind its rows`,
 		migration: `ALTER TABLE orders RENAME TO former;
 			CREATE TABLE orders (id bigserial UNIQUE, item text, price int, status text,

@@ -84,7 +84,7 @@ func Run(w *sim.World, t Test) {
 		return
 	}
 	if scenario.NotDeployed != "" {
-		r.inside.Report(serial.Verdict{Warnings: []string{scenario.NotDeployed}}, "")
+		r.inside.Report(ask[serial.Verdict](r, serial.Question{Topic: serial.UnsentJudgement}), "")
 		return
 	}
 	r.mayExit = scenario.MayExit

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -126,6 +127,11 @@ func (o *outcome) report() *pool.Outcome {
 	}
 	if o.asked.Cover {
 		out.Handlers, out.Milestones = coverage.Handlers(), w.milestones()
+		if old := (worldControl{w}).OldRelease(); old != "" { // its files are in a directory with that name
+			out.Handlers = slices.DeleteFunc(out.Handlers, func(h results.Handlers) bool {
+				return strings.Contains(h.File, old)
+			})
+		}
 	}
 	for _, a := range w.injector.Begun() {
 		if out.Faults == nil {
