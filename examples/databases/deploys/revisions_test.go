@@ -61,7 +61,7 @@ var unsafeChanges = []change{
 			{"compose.yaml", "replicas: 2", "update_config: { order: start-first }"},
 			{"main.go", "(item,", "(sku,"}, {"main.go", "SELECT item", "SELECT sku AS item"},
 		}},
-	{name: "program is deployed without a compose file", want: `GET /orders lacks "value-1" while both releases run`,
+	{name: "program is deployed without a compose file", want: `stale read: POST /orders during a deploy`,
 		edits: [][3]string{
 			{"check/data_test.go", "sim/compose", "sim/services"},
 			{"check/data_test.go", `stack := compose.Up(w, "../compose.yaml")`, `
