@@ -20,7 +20,7 @@ const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.
 var heavy = []string{
-	"examples/checkout", "examples/stack", "internal/report/decode/wire", "sim/compose/reader", "sim/services/servers",
+	"examples/checkout", "internal/report/decode/wire", "sim/compose/reader", "sim/services/servers",
 	"internal/build/images/pull", "internal/ci/lint", "internal/ci/release", browserModule, "mcp", "nats",
 }
 

@@ -36,12 +36,10 @@ var dirTiers = map[string]*tier{
 
 	"test": integration, effectsDir: integration, scriptsDir: integration, "test/conform/variables": integration,
 
-	"examples/stack": databases,
-
 	"sim/compose/reader": examples, "internal/build/images/pull": examples,
 
 	"sim/services/servers": long, "internal/report/decode/wire": long,
-	"test/conform/programs": long, "test/bugs/schedules": long, "test/finding": long,
+	"test/conform/programs": long, "test/bugs/schedules": long, "test/bugs/snapshots": long, "test/finding": long,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
@@ -50,6 +48,7 @@ var dirTiers = map[string]*tier{
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
 	"examples/jobs": long, "examples/workflow": long, "examples/deposed": long, "examples/goleveldb": long,
 	"examples/twophase": long, "examples/lease": long, "examples/gossip": long, "examples/checkout": long,
+	"examples/stack":      long,
 	"test/conform/docker": long, "test/conform/ownimage": long, "test/conform/s3": long,
 	"test/conform/stacks": long, "test/conform/system": long, "nats": long,
 }
@@ -266,11 +265,9 @@ func testDir(w io.Writer, dir string) error {
 		// They look at what belongs to another module. The go command would not see that it has changed.
 		return stockGo(w, dir, append(args, "-count=1")...)
 	case dir == effectsDir:
-		args = append(args, "-short=false") // -short would cut the budget of each sweep
+		args = append(args, "-short=false", fmt.Sprint("-quick=", !long.on)) // -short would cut the budget of each sweep
 	case dir == "examples/real":
 		args = append(args, "-sim.runs=2")
-	case dir == "examples/stack" && !long.on:
-		args = append(testFlags(), "./e2e", "-sim.runs=2")
 	case dir == "sim/compose/reader" || dir == "internal/report/decode/wire" || dir == "internal/build/images/pull":
 		return stockGo(w, dir, args...) // it runs in no world
 	}

@@ -21,7 +21,7 @@ var (
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests of the MCP server"}
 	examples  = &tier{flag: "examples", what: "the tests of the programs that read compose files and pull images"}
-	databases = &tier{flag: "databases", what: "the example of a whole stack"}
+	databases = &tier{flag: "databases", what: "the installation of the servers that some tests need"}
 	long      = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"the linked servers, the decoder, the fleet, most comparisons with real systems, " +
 		"and the tests that go test -short skips"}

@@ -231,8 +231,8 @@ func (s *Spec) deployFindings(h History) []Finding {
 	return append(s.failuresOfRelease(sc, inOld, inNew), s.lossesOfMigration(sc)...)
 }
 
-// JudgeUnsent returns the verdict on a rollout whose request can't be sent at its stage. That may be the only stage of a
-// new request, which still has to work after the deploy.
+// JudgeUnsent returns the verdict on a rollout whose request can't be sent at its stage. That may be the only stage of
+// a new request, which still has to work after the deploy.
 func (s *Spec) JudgeUnsent(sc *Scenario) (Verdict, []Script) {
 	return ask(s, func(*profile) Verdict {
 		v, inOld := Verdict{Warnings: []string{sc.NotDeployed}}, s.reference(deployed(sc, UpgradeLast))

@@ -40,8 +40,8 @@ var knownPrograms = []program{
 	{"sqlite", "examples/sqlite", "TestCrashes"},
 }
 
-// withLargeLibraries names those that take far longer to compile than to run.
-var withLargeLibraries = []string{"grpc", "pebble", "sqlite"}
+// slowPrograms names those that take long to compile or to run.
+var slowPrograms = []string{"deposed", "hashiraft", "grpc", "pebble", "sqlite"}
 
 // compareKnown runs the worlds of the list and returns an error that names all that differ. With
 // update it writes the list instead.
@@ -57,7 +57,7 @@ func compareKnown(only string, short, update bool) error {
 	}
 	var differences []error
 	for _, p := range knownPrograms {
-		if !strings.Contains(p.name, only) || short && slices.Contains(withLargeLibraries, p.name) {
+		if !strings.Contains(p.name, only) || short && slices.Contains(slowPrograms, p.name) {
 			continue
 		}
 		began := time.Now()

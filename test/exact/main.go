@@ -74,7 +74,7 @@ func main() {
 	only := flag.String("only", "", "check the programs whose name holds this `text`")
 	alone := flag.Bool("alone", false, "run each world a second time in a process of its own")
 	known := flag.Bool("known", false, "compare worlds with a list of known ones")
-	short := flag.Bool("short", false, "with -known: leave out the programs with large libraries")
+	short := flag.Bool("short", false, "with -known: leave out the slowest programs")
 	update := flag.Bool("update", false, "with -known: write the list anew")
 	neighbour := flag.Bool("neighbour", false, "do nothing but keep the machine busy")
 	flag.Parse()

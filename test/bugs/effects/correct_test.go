@@ -21,6 +21,7 @@ func TestOutbox(t *testing.T) {
 }
 
 func TestWorkThatIsTwoHoursLate(t *testing.T) {
+	long(t)
 	shop{work: leasing(2*time.Hour, ship)}.test(t, "")
 }
 
@@ -41,6 +42,7 @@ func TestSoftDeletes(t *testing.T) {
 }
 
 func TestCacheWithAShortExpiry(t *testing.T) {
+	long(t)
 	for _, expiry := range []time.Duration{10 * time.Second, 5 * time.Minute} {
 		shop{cacheFor: expiry, requests: []string{"POST /orders/$value", "GET /stock"}}.test(t, "")
 	}
@@ -53,6 +55,7 @@ func countAttempt(db *database, o *order) {
 }
 
 func TestCounterOfAttempts(t *testing.T) {
+	long(t)
 	s := shop{work: leasing(10*time.Second, countAttempt)}
 	s.under(resets...).test(t, `^no serial order: orders.attempts is 2`)
 	s.ignore = []string{"orders.attempts"}
@@ -86,6 +89,7 @@ func queued(handle func(db *database, j *job)) shop {
 }
 
 func TestAttemptsOfAJobQueue(t *testing.T) {
+	long(t)
 	finish := func(db *database, j *job, err error) {
 		db.do(func(*data) {
 			if err != nil {
@@ -123,6 +127,7 @@ func lead(db *database) error {
 }
 
 func TestTableOfLeases(t *testing.T) {
+	long(t)
 	shop{leader: lead}.test(t, "")
 	s := inSteps(passOn, func(db *database, _ string) error {
 		return db.do(func(d *data) { d.Leaders[0].Orders += 3 })
@@ -153,6 +158,7 @@ func saga(restocked int) shop {
 }
 
 func TestSagaThatCompensates(t *testing.T) {
+	long(t)
 	correct, forgetful := saga(2), saga(0)
 	correct.under(resets...).test(t, `^partial effect: `)
 	correct.ignore = []string{"orders.status=cancelled"}
@@ -162,6 +168,7 @@ func TestSagaThatCompensates(t *testing.T) {
 }
 
 func TestRepeatsThatAreHarmless(t *testing.T) {
+	long(t)
 	notify := func(db *database, o *order) {
 		if post("http://pay.example/events", "Order", o.ID) == nil {
 			ship(db, o)
@@ -177,6 +184,7 @@ func TestRepeatsThatAreHarmless(t *testing.T) {
 }
 
 func TestResponseThatIsAhead(t *testing.T) {
+	long(t)
 	s := shop{work: leasing(10*time.Second, ship), status: func(db *database, key string) (status string) {
 		for db.do(func(d *data) { status = d.place(key).Status }) != nil {
 			time.Sleep(3 * time.Second)

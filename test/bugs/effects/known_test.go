@@ -166,6 +166,9 @@ func TestSecondBugBesideKnownFinding(t *testing.T) {
 	}
 	for name, c := range besideKnown {
 		t.Run(name, func(t *testing.T) {
+			if name == "table" || name == "request" {
+				long(t)
+			}
 			dir := t.TempDir()
 			run := func(shop string, flags ...string) (string, bool) {
 				return runIn(dir, "TestShopInDirectory", "SHOP="+shop, append(flags, "-sim.dir=none")...)

@@ -87,7 +87,7 @@ func TestSumThatTheOldReleaseGetsWrong(t *testing.T) {
 	testReplicas(t, old, cancelling(func(o *order) { o.Due = 2 }, fromEither), expect, requests...)
 }
 
-// listing returns a replica that gives each order a mark, and lists the keys of some. It ships those with no higher mark.
+// listing returns a replica that marks each order, and lists the keys of some. It ships those with no higher mark.
 func listing(mark int64, isListed func(*order) bool) replica {
 	return replica{routes: map[string]func(*data, string) any{
 		"POST /orders/{key}": func(d *data, key string) any {

@@ -109,6 +109,7 @@ func hasContinued(printed string) bool {
 }
 
 func TestInterruptedUpdateContinues(t *testing.T) {
+	long(t)
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	u := newUpdate(t)
 	whole, printed := u.finish("none")
@@ -165,6 +166,7 @@ func TestLaterRunReusesWorlds(t *testing.T) {
 }
 
 func TestPartsOfAnUpdateAddUpToTheWhole(t *testing.T) {
+	long(t)
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	u := newUpdate(t)
 	file := filepath.Join(u.dir, "testdata/sim/TestShopWithSettings.baseline")

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"net/http"
 	"runtime"
@@ -19,6 +20,14 @@ import (
 	"github.com/terrella-go/terrella/sim/services"
 	"github.com/terrella-go/terrella/sim/workload"
 )
+
+var quick = flag.Bool("quick", false, "skip the long tests, but unlike -short leave each sweep its budget")
+
+func long(t *testing.T) {
+	if *quick {
+		t.Skip("long: it runs several whole sweeps")
+	}
+}
 
 // data is what the database of a shop has.
 type data struct {
