@@ -13,6 +13,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // mockEngine runs the launcher's scripts on this machine, in sessions of their own as an engine does. It logs its
@@ -153,13 +154,18 @@ func TestTunnel(t *testing.T) {
 			conn.Close()
 		}
 	}()
+	// On a busy machine, the server may hang up before the script has come to its next command.
+	slowShell := filepath.Join(t.TempDir(), "slow")
+	os.WriteFile(slowShell, []byte("trap 'sleep 0.05' DEBUG"), 0o644)
+	t.Setenv("BASH_ENV", slowShell)
 	s, _ := load()
 	ours, theirs := net.Pipe()
+	ours.SetDeadline(time.Now().Add(time.Minute))
 	ports := portsIn(fmt.Sprintf("0100007F:%04X", server.Addr().(*net.TCPAddr).Port))
 	go (&forwarder{container: container{s, "any"}}).tunnel(theirs, ports[0])
 	io.WriteString(ours, "hello\n")
-	if answer, _ := io.ReadAll(ours); string(answer) != "you said hello\n" {
-		t.Errorf("the answer is %q", answer)
+	if answer, err := io.ReadAll(ours); err != nil || string(answer) != "you said hello\n" {
+		t.Errorf("the answer is %q, and ends with %v", answer, err)
 	}
 }
 

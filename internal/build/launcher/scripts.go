@@ -75,13 +75,15 @@ const noticesScript = `export ` + noticesVariable + `=$$; exec "$@" 9>&2 2>&1`
 // noticesVariable has the id of the process that has this descriptor.
 const noticesVariable, noticesFD = "TERRELLA_NOTICES", 9
 
-// tunnelScript joins its input and output to the port that is its argument.
+// tunnelScript joins its input and output to the port that is its argument, until either side hangs up. It can't use
+// wait -n, which overlooks a process that has already ended.
 const tunnelScript = `
 exec 3<>"/dev/tcp/127.0.0.1/$1" || exit
 cat <&3 &
-cat <&0 >&3 &
-wait -n
-kill $(jobs -p)`
+responses=$!
+{ cat; kill $responses; } <&0 >&3 2>/dev/null &
+wait $responses
+kill $!`
 
 func bash(script string, args ...string) []string {
 	return append([]string{"bash", "-c", script, "terrella"}, args...)
