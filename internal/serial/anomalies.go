@@ -158,7 +158,9 @@ func (j *judge) lead(o order) string {
 	if sc.Job != "" && len(calls) > 0 && calls[0].Step == 0 {
 		text += fmt.Sprintf(", and a job ran within %s", source.Span(Skipped(sc.Steps)))
 	}
-	if sc.Rollout != nil {
+	if sc.IsRaceOfReleases() {
+		text += ". That was " + sc.Rollout.Stage()
+	} else if sc.Rollout != nil {
 		text += ". It was sent " + sc.Rollout.Stage()
 	}
 	text = strings.ToUpper(text[:1]) + text[1:] + "."

@@ -335,3 +335,25 @@ func meet(a, b compare.Difference) bool {
 	common := slices.ContainsFunc(one, func(column string) bool { return slices.Contains(other, column) })
 	return a.Table().ID() == b.Table().ID() && (common || one == nil || other == nil)
 }
+
+// touches reports whether a difference may be about the same column as one of some others.
+func touches(d compare.Difference, others []compare.Difference) bool {
+	return slices.ContainsFunc(others, func(other compare.Difference) bool { return meet(d, other) })
+}
+
+// apartFrom returns what is left of some differences without the columns and rows that some others are about.
+func apartFrom(all, others []compare.Difference) (left []compare.Difference) {
+	for _, d := range all {
+		isTouched := func(column string) bool {
+			part := d
+			part.Columns = []string{column}
+			return touches(part, others)
+		}
+		if d.Columns == nil && !touches(d, others) {
+			left = append(left, d)
+		} else if d.Columns = slices.DeleteFunc(slices.Clone(d.Columns), isTouched); len(d.Columns) > 0 {
+			left = append(left, d)
+		}
+	}
+	return left
+}

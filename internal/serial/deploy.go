@@ -18,8 +18,9 @@ import (
 type Upgrade int
 
 const (
-	UpgradeFirst Upgrade = 1 + iota // before its steps
-	UpgradeLast                     // when the work of its steps is done
+	UpgradeFirst  Upgrade = 1 + iota // before its steps
+	UpgradeLast                      // when the work of its steps is done
+	UpgradeMidway                    // some nodes before its steps, and the others afterwards
 )
 
 // resolveRollout finds out which releases may have served the request of a scenario.
@@ -48,6 +49,9 @@ func (s *Spec) resolveRollout(sc *Scenario) {
 func inEitherRelease(sc *Scenario, orders []order) (all []order) {
 	for _, o := range orders {
 		o.script.From = sc.Rollout.From
+		if sc.IsRaceOfReleases() {
+			o.script.Upgraded = sc.Rollout.Upgraded
+		}
 		for _, o.script.Upgrade = range sc.upgrades {
 			all = append(all, o)
 		}
@@ -196,28 +200,6 @@ func (j *judge) fallingBack(got state.Changes, diff comparison) *order {
 	return nil
 }
 
-// touches reports whether a difference may be about the same column as one of some others.
-func touches(d compare.Difference, others []compare.Difference) bool {
-	return slices.ContainsFunc(others, func(other compare.Difference) bool { return meet(d, other) })
-}
-
-// apartFrom returns what is left of some differences without the columns and rows that some others are about.
-func apartFrom(all, others []compare.Difference) (left []compare.Difference) {
-	for _, d := range all {
-		isTouched := func(column string) bool {
-			part := d
-			part.Columns = []string{column}
-			return touches(part, others)
-		}
-		if d.Columns == nil && !touches(d, others) {
-			left = append(left, d)
-		} else if d.Columns = slices.DeleteFunc(slices.Clone(d.Columns), isTouched); len(d.Columns) > 0 {
-			left = append(left, d)
-		}
-	}
-	return left
-}
-
 // deployFindings returns what is wrong with a deploy apart from the effect of its request.
 func (s *Spec) deployFindings(h History) []Finding {
 	sc := h.Scenario
@@ -235,8 +217,12 @@ func (s *Spec) deployFindings(h History) []Finding {
 // a new request, which still has to work after the deploy.
 func (s *Spec) JudgeUnsent(sc *Scenario) (Verdict, []Script) {
 	return ask(s, func(*profile) Verdict {
-		v, inOld := Verdict{Warnings: []string{sc.NotDeployed}}, s.reference(deployed(sc, UpgradeLast))
-		if sc.IsRelay() || inOld.SetupError != "" {
+		v := Verdict{Warnings: []string{sc.NotDeployed}}
+		if sc.IsRelay() || sc.IsRaceOfReleases() {
+			return v
+		}
+		inOld := s.reference(deployed(sc, UpgradeLast))
+		if inOld.SetupError != "" {
 			return v
 		}
 		if inNew := s.reference(deployed(sc, UpgradeFirst)); s.missing == nil {

@@ -38,7 +38,7 @@ const thoroughVariations = 3
 func (s *Spec) newJudge(h History, at Stage, e effort) *judge {
 	j := &judge{Spec: s, profile: s.profiled, history: h, stage: at, effort: e}
 	scripts := j.profile.scripts
-	if h.Scenario.Rollout != nil {
+	if h.Scenario.Rollout != nil && !h.Scenario.IsRaceOfReleases() {
 		scripts = s.scriptsOfDeploy(h.Scenario)
 	}
 	if Skipped(h.Scenario.Steps) > 0 { // jobs may write rows without any request
@@ -106,19 +106,34 @@ func (j *judge) overruled(o order, outcome Outcome) (calls []Call) {
 // the given order, unless the program repeats the effect even without faults.
 func (j *judge) withoutIgnoredKey(o order) order {
 	steps := o.script.Steps
-	if len(steps) != 2 || steps[0] != steps[1] || steps[0].IsSkip() || !j.Actions[steps[0].Action].Idempotent {
+	if len(steps) != 2 || steps[0].Input != steps[1].Input || Skipped(steps) > 0 {
 		return o
 	}
-	once := o
-	once.script.Steps = steps[:1]
-	once.calls = slices.Concat(o.calls[:1], o.calls[2:])
-	changes := func(o order) state.Changes { return j.reference(o.script).Changes[AfterHours] }
-	for _, d := range j.learn(j.profile.scripts, AfterHours).Diff(changes(o), changes(once)) {
-		if j.profile.isDuplicate(o.inputs(), d) {
-			return once
-		}
+	if j.isIdempotent(o) && j.repeatsEffect(o) {
+		return o.once()
 	}
 	return o
+}
+
+// isIdempotent reports whether the action that an order sends twice must have one effect. If one release sees to that,
+// so must two.
+func (j *judge) isIdempotent(o order) bool {
+	if j.Actions[o.calls[0].Action].Idempotent {
+		return true
+	}
+	if !j.history.Scenario.IsRaceOfReleases() {
+		return false
+	}
+	o.script.Steps = routed(o.script.Steps, "")
+	o.script.Upgrade, o.script.Upgraded, o.script.From = 0, 0, ""
+	return !j.repeatsEffect(o)
+}
+
+// repeatsEffect reports whether an order that sends one input twice has an effect twice.
+func (j *judge) repeatsEffect(o order) bool {
+	changes := func(o order) state.Changes { return j.reference(o.script).Changes[AfterHours] }
+	all := j.learn(j.profile.scripts, AfterHours).Diff(changes(o), changes(o.once()))
+	return slices.ContainsFunc(all, func(d compare.Difference) bool { return j.profile.isDuplicate(o.inputs(), d) })
 }
 
 // hasRaced reports whether a variation of an order has run into a bug itself, and so excuses nothing.
@@ -188,10 +203,8 @@ func (j *judge) responsesIn(o order) (seen, wanted []Call) {
 	for i, c := range o.calls {
 		if c.Outcome == Accepted && c.Use != Final {
 			response := j.response(o, i)
-			if c.Redirect.To != "" { // the page has come from a later request, which may have met a fault or a write
-				c.Body, response.Body = "", ""
-			}
-			if c.IsDeferred {
+			isOfLaterRequest := c.Redirect.To != "" // which may have met a fault or a write
+			if isOfLaterRequest || c.IsDeferred {
 				c.Body, response.Body = "", ""
 			}
 			seen = append(seen, c)
@@ -212,6 +225,9 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 		return o
 	}
 	if o := j.sharing(got, diff); o != nil {
+		return o
+	}
+	if o := j.workingInEitherRelease(got, diff); o != nil {
 		return o
 	}
 	if o := j.fallingBack(got, diff); o != nil {

@@ -115,7 +115,7 @@ func withSkips(sc *Scenario, calls []Call) [][]Step {
 		c := calls[0]
 		overtakesJob := c.Step == next+1 && c.Step < len(sc.Steps) && sc.Steps[c.Step].Start == plan.Overtaking
 		if !hasSkip || c.Step < next || overtakesJob {
-			extend(append(slices.Clip(steps), Step{Input: c.Input}), calls[1:], next)
+			extend(append(slices.Clip(steps), Step{Input: c.Input, To: sc.Steps[c.Step].To}), calls[1:], next)
 		}
 	}
 	extend(nil, calls, 0)
@@ -172,6 +172,12 @@ func (o order) usual() order {
 		}
 	}
 	o.script.Variation, o.script.Seed = 0, 0
+	return o
+}
+
+// once returns an order of two steps without its second.
+func (o order) once() order {
+	o.script.Steps, o.calls = o.script.Steps[:1], slices.Concat(o.calls[:1], o.calls[2:])
 	return o
 }
 

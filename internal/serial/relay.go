@@ -13,7 +13,9 @@ import (
 // write, so this file asks only for what they agree on.
 
 // IsRelay reports whether a scenario sends one write to the new release, and another that builds on it to the old one.
-func (sc *Scenario) IsRelay() bool { return sc.Rollout != nil && len(inputsOf(sc.Steps)) > 1 }
+func (sc *Scenario) IsRelay() bool {
+	return sc.Rollout != nil && !sc.IsRaceOfReleases() && len(inputsOf(sc.Steps)) > 1
+}
 
 // JudgeRelay returns the verdict on the data that such a scenario has left when the deploy is done.
 func (s *Spec) JudgeRelay(h History, r Reading) (Verdict, []Script) {

@@ -119,9 +119,9 @@ func (d *Deploy) mixedRollouts() (all []plan.Rollout) {
 		workers, senders := []plan.Release{plan.OldRelease}, []plan.Rollout{{}}
 		if lasting(d.Nodes[:upgraded]) > 0 {
 			workers = append(workers, plan.NewRelease)
-			if service := d.Nodes[upgraded].Service; d.Servers > 1 {
+			if d.Servers > 1 {
 				senders = append(senders, plan.Rollout{Client: 1})
-			} else if service != "" && service == d.Nodes[upgraded-1].Service {
+			} else if d.splitsService(upgraded) {
 				senders = []plan.Rollout{{Server: plan.OldRelease}, {Server: plan.NewRelease}}
 			}
 		}
@@ -133,6 +133,31 @@ func (d *Deploy) mixedRollouts() (all []plan.Rollout) {
 		}
 	}
 	return all
+}
+
+// racingRollouts returns the stages at which one release may overtake the other.
+func (d *Deploy) racingRollouts() (all []plan.Rollout) {
+	for upgraded := 1; upgraded < len(d.Nodes); upgraded++ {
+		done, left := d.Nodes[:upgraded], d.Nodes[upgraded:]
+		isThirdReplica := upgraded > 1 && d.splitsService(upgraded) && d.splitsService(upgraded-1)
+		if lasting(done) == 0 || lasting(left) == 0 || isThirdReplica {
+			continue
+		}
+		servers := []plan.Release{""}
+		if d.Servers > 1 || d.splitsService(upgraded) {
+			servers = []plan.Release{plan.OldRelease, plan.NewRelease}
+		}
+		for _, server := range servers {
+			all = append(all, plan.Rollout{From: d.From, Upgraded: upgraded, Server: server, Racing: true})
+		}
+	}
+	return all
+}
+
+// splitsService reports whether replicas of both releases have one name, once so many nodes have been upgraded.
+func (d *Deploy) splitsService(upgraded int) bool {
+	service := d.Nodes[upgraded].Service
+	return service != "" && service == d.Nodes[upgraded-1].Service
 }
 
 // lasting counts the nodes that are no jobs.

@@ -98,9 +98,15 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 		if !sc.IsRelay() {
 			s.chooseFinals(p, sc)
 		}
-		if sc.Rollout == nil { // the new release has other sites
+		switch {
+		case sc.Rollout == nil: // the new release has other sites
 			s.findWorkers(p, sc)
-		} else if s.resolveRollout(sc); sc.upgrades == nil {
+		case sc.IsRaceOfReleases():
+			s.resolveRace(sc)
+		default:
+			s.resolveRollout(sc)
+		}
+		if sc.IsRelay() || sc.NotDeployed != "" {
 			return sc
 		}
 		if !sc.IsBurst() {
@@ -138,6 +144,9 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 		}
 		sc.Steps = append(sc.Steps, Step{Input: input, Start: step.Start, Copies: step.Copies})
 		sc.Stored = sc.Stored || p.changes(input.Action, func(d *state.Delta) bool { return d.Origin == state.Stored })
+	}
+	if sc.IsRaceOfReleases() {
+		sc.Steps = routed(sc.Steps, sc.Rollout.Server)
 	}
 	if sc.IsRelay() { // its second write uses the response to its first
 		sc.Setup = slices.DeleteFunc(slices.Clone(sc.Setup), func(action int) bool { return action == sc.Steps[0].Action })
@@ -216,6 +225,7 @@ func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
 			}
 		}
 		l.addMigrationOfAll()
+		l.addRacesOfReleases()
 		return l.list
 	})
 }

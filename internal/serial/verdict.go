@@ -47,8 +47,13 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 		if v.DataIsRight() {
 			v.Findings = append(s.lostTokens(h, h.Readings[len(h.Readings)-1]), v.Findings...)
 		}
-		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deadlocks(h), s.deployFindings(h))
-		s.addFacts(h, &v)
+		v.Findings = append(v.Findings, s.deadlocks(h)...)
+		if h.Scenario.IsRaceOfReleases() {
+			v.Findings = s.withoutOldRaces(h, v.Findings)
+		} else {
+			v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deployFindings(h))
+			s.addFacts(h, &v)
+		}
 		return s.withBlindSpots(h, v)
 	})
 }

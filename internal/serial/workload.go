@@ -94,6 +94,8 @@ type Step struct {
 	Start  plan.Start    `json:",omitempty"`
 	Copies int           `json:",omitempty"`
 	Skip   time.Duration `json:",omitempty"`
+	// To is the release that gets the request in a race of releases. It is "" if the client can't choose.
+	To plan.Release `json:",omitempty"`
 	// Pause is for the steps of a script. It is how long the step comes after the previous response.
 	Pause time.Duration `json:",omitempty"`
 }

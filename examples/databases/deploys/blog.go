@@ -48,7 +48,11 @@ func (r Release) Serve(ctx context.Context, url string) error {
 		}
 		json.NewEncoder(rw).Encode(posts)
 	})
-	server := &http.Server{Addr: ":80", Handler: mux}
+	return serve(ctx, mux)
+}
+
+func serve(ctx context.Context, handler http.Handler) error {
+	server := &http.Server{Addr: ":80", Handler: handler}
 	context.AfterFunc(ctx, func() { server.Close() })
 	if err := server.ListenAndServe(); ctx.Err() == nil {
 		return err

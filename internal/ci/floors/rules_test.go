@@ -134,7 +134,7 @@ var rules = []rule{
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
 	{"internal/serial/suite", "base/graphql base/protocol base/source plan serial serial/compare serial/state results",
 		"it chooses requests, and judges none"},
-	{"internal/serial", "base/source plan serial/compare serial/state trace results",
+	{"internal/serial", "base/source plan samebug serial/compare serial/state trace results",
 		"it judges what worlds have recorded"},
 	{"internal/report/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/report/explain/action", "base/protocol trace", "it is the one reader of events"},

@@ -13,7 +13,7 @@ import (
 
 // A Rollout says how far a deploy has come when the request of a scenario is sent. The nodes are upgraded one by one.
 // All that are left follow once the request is done with. If the scenario has two requests, the stage is that of the
-// second, and the first goes to the new release just before.
+// second, and the first goes to the new release just before, unless they race.
 type Rollout struct {
 	// From is the commit of the old release. It is empty if the test starts that release by itself.
 	From string `json:"from,omitempty"`
@@ -38,6 +38,9 @@ type Rollout struct {
 	// Handover is the commit of the request's later work, from 1, after which all nodes are told to stop. The other
 	// release has to finish that work.
 	Handover int `json:"handover,omitempty"`
+	// Racing says that both releases run for all steps, which may have a fault. An overtaking request goes to the
+	// release that is not the Server.
+	Racing bool `json:"racing,omitempty"`
 }
 
 // A Release is one of the two in a deploy.
@@ -48,6 +51,17 @@ const (
 	OldRelease Release = "old"
 	NewRelease Release = "new"
 )
+
+// Other returns "" for "".
+func (r Release) Other() Release {
+	switch r {
+	case OldRelease:
+		return NewRelease
+	case NewRelease:
+		return OldRelease
+	}
+	return ""
+}
 
 // A Rollback says when a deploy is undone.
 type Rollback string
@@ -103,6 +117,12 @@ func (r *Rollout) With() string {
 // Stage says when the request is sent, as in "just before the upgrade".
 func (r *Rollout) Stage() (text string) {
 	switch {
+	case r.Racing:
+		text = "while both releases ran, after the upgrade of " + source.Count(r.Upgraded, "node")
+		if r.Server != "" {
+			text += fmt.Sprintf(", beginning with the %s release", r.Server)
+		}
+		return text
 	case r.IsMixed():
 		text = "after the upgrade of " + source.Count(r.Upgraded, "node")
 		if r.Server != "" {
@@ -152,10 +172,13 @@ func (r *Rollout) check(s Scenario) error {
 	releases := []Release{"", OldRelease, NewRelease}
 	isSkip := func(step Step) bool { return step.Skip > 0 }
 	problem := ""
+	race := Rollout{From: r.From, Upgraded: max(r.Upgraded, 1), Server: r.Server, Racing: true}
 	switch {
-	case len(s.Requests()) > 2 || first.Request == "" || first.Copies > 0 || s.HasTest():
+	case len(s.Requests()) > 2 || first.Request == "" && !r.Racing || first.Copies > 0 || s.HasTest():
 		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one or two requests")
-	case len(s.Requests()) == 2 && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):
+	case r.Racing && *r != race:
+		problem = "is racing, so it needs upgraded nodes, and can only name a commit and a server besides"
+	case len(s.Requests()) == 2 && !r.Racing && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):
 		problem = "has two requests, so it needs upgraded nodes or a rollback before the request, and can skip no time"
 	case r.From != "" && !commitHash.MatchString(r.From):
 		problem = "is from no whole hash of a commit"
@@ -167,7 +190,7 @@ func (r *Rollout) check(s Scenario) error {
 		problem = fmt.Sprintf("has another release than %q or %q", OldRelease, NewRelease)
 	case !slices.Contains([]Rollback{"", BeforeRequest, AfterResponse, AfterWork}, r.Rollback):
 		problem = fmt.Sprintf("has another rollback than %q, %q or %q", BeforeRequest, AfterResponse, AfterWork)
-	case r.IsMixed() && (r.Worker == "" || r.Stopped > 0 || r.Rollback != ""):
+	case r.IsMixed() && !r.Racing && (r.Worker == "" || r.Stopped > 0 || r.Rollback != ""):
 		problem = "has upgraded nodes, so it needs a worker, and can neither stop a node nor roll back"
 	case r.Interrupt > 0 && (r.IsMixed() || r.Stopped > 0 || r.Rollback != ""):
 		problem = "has an interrupt, so it can't upgrade, stop or roll back any node"

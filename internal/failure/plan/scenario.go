@@ -108,6 +108,11 @@ func (s Step) String() string {
 	return text
 }
 
+// HasOvertaking reports whether a request is sent when a fault begins.
+func (s Scenario) HasOvertaking() bool {
+	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Start == Overtaking })
+}
+
 // check returns an error if a scenario makes no sense.
 func (s Scenario) check() error {
 	var previous Step

@@ -117,6 +117,15 @@ type Scenario struct {
 	IsSpare bool `json:"spare,omitempty"`
 }
 
+// OvertakingTime returns how long a second request may take to get past a call of the first, whose client may still be
+// waiting. That is too short for most timeouts.
+func OvertakingTime(settle time.Duration, isAwaited bool) time.Duration {
+	if isAwaited {
+		return 800 * time.Millisecond
+	}
+	return settle * 3 / 4
+}
+
 // A Purpose says what a scenario looks for, and so which faults it gets.
 type Purpose int
 

@@ -90,6 +90,8 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 	switch {
 	case f.Effect != faults.Stalled:
 		return never
+	case s.Rollout != nil && !mayMeetOtherRelease(s, f):
+		return never
 	case f.Kind == faults.Hold && f.Touches.IsEmpty(): // the stall at its next call does the same
 		return never
 	case f.Kind == faults.Hold && !f.Embedded: // the stalls at its calls cover most of these
@@ -104,6 +106,14 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 		return betweenWrites
 	}
 	return elsewhere
+}
+
+// mayMeetOtherRelease reports whether that could do anything to the same data during a stall.
+func mayMeetOtherRelease(s *results.Scenario, f faults.RequestFault) bool {
+	if f.Kind == faults.Hold && !f.Embedded { // releases share no memory
+		return false
+	}
+	return s.HasOvertaking() || f.Replicated && !f.Awaited
 }
 
 // inTurns orders the worlds of a stage. Within a rank, each scenario gets one world before any gets its second. The worlds

@@ -3,7 +3,6 @@ package sweep
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
@@ -144,6 +143,8 @@ func (r *requestPlan) following(in *injection, o *pool.Outcome) (list []*injecti
 		return nil
 	case o.Serial != nil && o.Serial.CameToCommit:
 		return r.nextRollout(in)
+	case in.scenario.Rollout != nil: // its new writes are those of the upgrade
+		return nil
 	}
 	for _, next := range secondFaults(in, o, r.known) {
 		if key := fmt.Sprint(next.depth, " ", next.key); !r.tried[key] {
@@ -185,18 +186,8 @@ func (r *requestPlan) awaitFault(line, name string) {
 }
 
 func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*injection) {
-	for _, f := range o.Sweep.OfRequest { // these sites count as covered only once they have got their faults
-		if (f.Kind != faults.Hold || f.Embedded) && !r.foreign[in.scenario] {
-			o.Sites = append(o.Sites, f.Site)
-		}
-	}
-	purpose := in.scenario.Purpose
-	getsAllFaults := (purpose == results.Alone || purpose == results.Job) && !r.foreign[in.scenario]
-	for _, w := range o.Sweep.Writes {
-		if !w.Routine && getsAllFaults {
-			r.awaitFault(w.Line, w.Name)
-		}
-		r.known[w.Line] = true
+	if in.scenario.Rollout == nil { // the old release's code is not what the test covers
+		r.noteCalls(in.scenario, o)
 	}
 	if !cameToEnd(o) {
 		return nil
@@ -214,6 +205,22 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 	return list
 }
 
+// noteCalls notes the calls of a baseline. They count as covered only once they have got their faults.
+func (r *requestPlan) noteCalls(s *results.Scenario, o *pool.Outcome) {
+	for _, f := range o.Sweep.OfRequest {
+		if (f.Kind != faults.Hold || f.Embedded) && !r.foreign[s] {
+			o.Sites = append(o.Sites, f.Site)
+		}
+	}
+	getsAllFaults := (s.Purpose == results.Alone || s.Purpose == results.Job) && !r.foreign[s]
+	for _, w := range o.Sweep.Writes {
+		if !w.Routine && getsAllFaults {
+			r.awaitFault(w.Line, w.Name)
+		}
+		r.known[w.Line] = true
+	}
+}
+
 // injectionsInto returns the worlds of one scenario, given the faults that its baseline has made possible.
 func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.RequestFault) (list []*injection) {
 	for _, f := range possible {
@@ -223,14 +230,17 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 		}
 		in := r.injection(s, r.demote(rank, s.Code+f.Key))
 		in.aim(f, 1)
-		if s.Purpose == results.Race { // long enough for the other request, and too short for most timeouts
-			in.fault.For = min(in.fault.For, overtakingTime(s, f))
+		if s.Rollout != nil { // see afterBaseline
+			in.sites, in.line = nil, ""
+		}
+		if s.Purpose == results.Race {
+			in.fault.For = min(in.fault.For, results.OvertakingTime(s.Settle, f.Awaited))
 		}
 		list = append(list, in)
 		if s.Purpose == results.Job && f.Replicated && f.Effect == faults.Stalled { // another replica overtakes it
 			race := r.injection(s, r.demote(elsewhere, s.Code+f.Key+" overtaken"))
 			race.aim(f, 1)
-			race.fault.For = min(race.fault.For, overtakingTime(s, f))
+			race.fault.For = min(race.fault.For, results.OvertakingTime(s.Settle, f.Awaited))
 			list = append(list, race)
 		}
 	}
@@ -264,12 +274,4 @@ func secondFaults(first *injection, o *pool.Outcome, known map[string]bool) (lis
 func cameToEnd(o *pool.Outcome) bool {
 	f := o.Failure
 	return o.Passed() || f != nil && len(f.Anomalies) > 0 && f.Wrong != ""
-}
-
-// overtakingTime returns how long a second request may take to get past the call of a fault.
-func overtakingTime(s *results.Scenario, f faults.RequestFault) time.Duration {
-	if f.Awaited {
-		return 800 * time.Millisecond
-	}
-	return s.Settle * 3 / 4
 }

@@ -31,7 +31,7 @@ func (r *requestPlan) keepShard(number, count int) {
 
 // keepDeploy drops all other scenarios.
 func (r *requestPlan) keepDeploy() {
-	r.list = slices.DeleteFunc(r.list, func(s *results.Scenario) bool { return s.Purpose != results.Deploy })
+	r.list = slices.DeleteFunc(r.list, func(s *results.Scenario) bool { return s.Rollout == nil })
 }
 
 // groupOf keeps a pair of an existing test with its spare ones, and a job with the requests that give it work.

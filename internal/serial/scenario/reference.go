@@ -41,8 +41,11 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	if script.Upgrade != 0 {
 		f.beginDeploy()
 	}
-	if script.Upgrade == serial.UpgradeFirst {
+	switch script.Upgrade {
+	case serial.UpgradeFirst:
 		f.upgradeAll()
+	case serial.UpgradeMidway:
+		f.upgrade(script.Upgraded)
 	}
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
@@ -62,16 +65,23 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	defer stopAll()
 	writes, stop := f.watchWrites()
 	defer stop()
-	work := f.take(script.Steps)
+	take := f.take
+	if script.Hold > 0 {
+		take = f.takeWithHold
+	}
+	work := take(script.Steps)
 	ref.EarlySites = writes().Sites
 	f.noteSkipped(script.Steps)
 	time.Sleep(work)
 	if script.ReadAfter > 0 {
 		time.Sleep(time.Until(ref.Began.Add(script.ReadAfter)))
 	}
-	if script.Upgrade == serial.UpgradeLast {
+	switch script.Upgrade {
+	case serial.UpgradeLast:
 		f.outlastWork()
 		ref.BeforeUpgrade, ref.Sent = f.readAll(), f.textsOf(script.Steps)
+		f.upgradeAll()
+	case serial.UpgradeMidway:
 		f.upgradeAll()
 	}
 	began := r.world.Elapsed()
@@ -124,7 +134,9 @@ func (f *follower) take(steps []serial.Step) (work time.Duration) {
 			client = int(step.Use - serial.InBurst)
 			_ = f.Clients.Connect(len(steps)) // see connectBurst
 		}
+		client, end := f.route(step.To, client)
 		f.reference.Responses = append(f.reference.Responses, f.send(client, step.Input, nil))
+		end()
 		work = f.settle
 	}
 	return max(work, f.settle)

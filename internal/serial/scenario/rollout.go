@@ -118,13 +118,10 @@ func (r *run) running(release plan.Release) (nodes []*sim.Node) {
 
 // others returns the nodes that run the other release. There are none for "".
 func (r *run) others(release plan.Release) []*sim.Node {
-	switch release {
-	case plan.OldRelease:
-		return r.running(plan.NewRelease)
-	case plan.NewRelease:
-		return r.running(plan.OldRelease)
+	if release == "" {
+		return nil
 	}
-	return nil
+	return r.running(release.Other())
 }
 
 // prefer has the names that both releases share lead to one of them, until end is called.

@@ -74,9 +74,7 @@ func Run(w *sim.World, t Test) {
 	r.settle = settle
 	r.connect(sequences)
 	setupError := r.setUp(r.inside.Setup())
-	if r.inside.NeedsCatalogs() && t.Storm.Nodes == nil { // a sweep sees the calls of no other nodes
-		r.inside.SetCatalogs(r.stores.Catalogs())
-	}
+	r.noteCatalogs()
 	delay := r.readStart()
 	scenario, script := r.inside.Plan()
 	if script != nil {
@@ -92,11 +90,21 @@ func Run(w *sim.World, t Test) {
 	switch {
 	case scenario.IsRelay():
 		c.takeRelay()
+	case scenario.IsRaceOfReleases():
+		c.takeRaceOfReleases()
+		c.judge()
 	case scenario.Rollout == nil:
 		c.takeSteps(delay)
 		c.judge()
 	case c.takeRollout():
 		c.judge()
+	}
+}
+
+// noteCatalogs lets a sweep tell what the requests touch.
+func (r *run) noteCatalogs() {
+	if r.inside.NeedsCatalogs() && r.Storm.Nodes == nil { // a sweep sees the calls of no other nodes
+		r.inside.SetCatalogs(r.stores.Catalogs())
 	}
 }
 

@@ -199,6 +199,8 @@ func (s *stepper) launch(first int) {
 func (s *stepper) sendStep(client, i int) {
 	step := s.scenario.Steps[i]
 	if step.Copies == 0 {
+		client, end := s.route(step.To, client)
+		defer end()
 		s.calls[i] = []serial.Call{s.call(s.scenario, client, step.Input, i)}
 		return
 	}

@@ -159,6 +159,8 @@ type Serial interface {
 	// AtCommit counts the commits of some nodes until end is called, from 1 and over all of its calls. At one of them it
 	// has the goroutine call f, before that can go on.
 	AtCommit(nodes []string, commit int, f func()) (end func())
+	// AtWrite is like that for the writes that all programs are about to send to servers. A poller's count once.
+	AtWrite(write int, f func()) (end func())
 	// WatchQueries notes the words that programs send to servers, until end is called.
 	WatchQueries() (end func() (words []string))
 	// NeedsCatalogs reports whether a sweep may want to know what the requests touch. It can tell only once it has got

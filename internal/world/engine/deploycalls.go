@@ -30,6 +30,33 @@ func (c serialControl) AtCommit(nodes []string, commit int, f func()) (end func(
 	return func() { kernel.Aside(func() { watch.nodes = nil }) }
 }
 
+// A writeWatch counts the writes of all programs.
+type writeWatch struct {
+	// f is called before the write with the number at.
+	f  func()
+	at int
+	// seen has each write together with the request before it, which tells the commits of two transactions apart.
+	seen   map[[2]string]bool
+	latest map[site.Stream]string
+}
+
+func (c serialControl) AtWrite(write int, f func()) (end func()) {
+	r := &c.w.releases
+	kernel.Aside(func() { r.writes = &writeWatch{f, write, make(map[[2]string]bool), make(map[site.Stream]string)} })
+	return func() { kernel.Aside(func() { r.writes = nil }) }
+}
+
+// isDue counts a request to a server, and reports whether it is the one to wait before.
+func (watch *writeWatch) isDue(c *site.Call) bool {
+	sequence := [2]string{watch.latest[c.Conn], string(c.Data)}
+	watch.latest[c.Conn] = sequence[1]
+	if c.OnlyReads() || watch.seen[sequence] {
+		return false
+	}
+	watch.seen[sequence] = true
+	return len(watch.seen) == watch.at
+}
+
 func (c serialControl) WatchQueries() (end func() (words []string)) {
 	r := &c.w.releases
 	kernel.Aside(func() { r.queried = make(map[string]bool) })
@@ -52,6 +79,9 @@ func (w *World) watchDeploy(c *site.Call) (start, end func()) {
 			for word := range strings.FieldsFuncSeq(strings.ToLower(string(c.Data)), isSeparator) {
 				r.queried[word] = true
 			}
+		}
+		if r.writes != nil && c.Kind == site.Request && w.serverAt(c) != nil && r.writes.isDue(c) {
+			f = r.writes.f
 		}
 		if r.commits.nodes == nil || !w.completesCommit(c) {
 			return

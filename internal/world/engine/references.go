@@ -323,7 +323,7 @@ func (s *serialWorld) choose(c plan.Case, warmsUp bool) {
 		}
 	}
 	list := slices.DeleteFunc(slices.Clone(s.references.scenarios), func(listed results.Scenario) bool {
-		return listed.HasJob || listed.Purpose == results.Burst || listed.Purpose == results.Deploy
+		return listed.HasJob || listed.Purpose == results.Burst || listed.Rollout != nil
 	})
 	s.named = &list[prng.Seed(c.Seed).Name("scenario").Stream().IntN(len(list))].Scenario
 	if warmsUp {

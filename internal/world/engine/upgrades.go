@@ -32,6 +32,7 @@ type releases struct {
 	// programs has those of World.Main and World.Deploy, as the test has named them.
 	programs map[string]control.Program
 	commits  commitWatch
+	writes   *writeWatch
 	// queried is nil unless the words of queries are noted.
 	queried map[string]bool
 }

@@ -2,6 +2,7 @@ package effects
 
 import (
 	"context"
+	"flag"
 	"net/http"
 	"runtime"
 	"testing"
@@ -100,4 +101,53 @@ func TestMigrationThatLosesAValue(t *testing.T) {
 	}
 	next := release{writes: "placed", ships: []string{"placed"}, migrate: forget}
 	testDeploy(t, next, time.Second, `^lost effect: after the upgrade, orders has lost "value-1"`)
+}
+
+// lockingRelease returns an API that reads the stock and writes it back under a lock with some name, or none for "".
+func lockingRelease(db *database, held map[string]bool, lock string) func(context.Context, *sim.Node) error {
+	order := func(db *database, key string) error {
+		for isTaken := lock != ""; isTaken; time.Sleep(50 * time.Millisecond) {
+			db.retry(func(*data) { isTaken, held[lock] = held[lock], true })
+		}
+		defer db.retry(func(*data) { delete(held, lock) })
+		var stock int
+		db.retry(func(d *data) { stock = d.Stock })
+		return db.do(func(d *data) {
+			d.add(key)
+			d.Stock = stock - 2
+		})
+	}
+	return func(ctx context.Context, _ *sim.Node) error {
+		go shop{order: order}.serve(db)
+		<-ctx.Done()
+		return nil
+	}
+}
+
+func TestLocksOfTwoReleases(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("package net is simulated only on Linux")
+	}
+	flag.Set("sim.part", "deploy") // the other worlds have only the old release
+	defer flag.Set("sim.part", "1/1")
+	for _, test := range []struct{ name, old, next, expect string }{
+		{"the deploy fixes a race", "", "stock", ""},
+		{"another name", "stock", "inventory", `^no serial order: .*stock`},
+		{"the deploy brings a race", "stock", "", `^no serial order: .*stock`},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			sim.Config{Planted: test.expect != "", Expect: test.expect}.Test(t, func(w *sim.World) {
+				db, held := new(database), make(map[string]bool)
+				w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+				w.Node("api-1", lockingRelease(db, held, test.old))
+				w.Node("api-2", lockingRelease(db, held, test.old))
+				w.Version("next", lockingRelease(db, held, test.next))
+				servers := []string{"api-1", "api-2"}
+				workload.Run(w, workload.System[*workload.HTTP]{Servers: servers, Connect: workload.ConnectHTTP},
+					workload.Serial[*workload.HTTP]{
+						Requests: []string{"POST /orders/$value"}, State: db.state, Storm: sim.Storm{Versions: []string{"next"}},
+					})
+			})
+		})
+	}
 }

@@ -335,10 +335,15 @@ func (t *builder) isInDriver(b *trace.Branch) bool {
 	return !b.Own && (b.Ignored == nil || !t.isOwn(b.Ignored.Place))
 }
 
-// wasInterrupted reports whether a process has ended or a call has failed since the first fault.
+// wasInterrupted reports whether a process has ended or a call has failed since the first fault. The rest of a deploy
+// does not count.
 func (t *builder) wasInterrupted() bool {
+	last := t.last
+	if i := slices.IndexFunc(t.Run.Upgrades, func(u trace.Upgrade) bool { return u.At > t.firstFault }); i >= 0 {
+		last = min(last, t.Run.Upgrades[i].At-1)
+	}
 	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
 		isError := a.Kind == action.Error && !departure.IsClient(a.From)
-		return t.hasFaults() && (a.Kind == action.Process || isError) && t.firstFault <= a.At && a.At <= t.last
+		return t.hasFaults() && (a.Kind == action.Process || isError) && t.firstFault <= a.At && a.At <= last
 	})
 }
