@@ -23,7 +23,7 @@ type History struct {
 	// EarliestAt is when Earliest was read.
 	EarliestAt time.Time
 	// ShortLived is what the readings have left out. Only the questions for a verdict have it.
-	ShortLived compare.Record `json:",omitzero"`
+	ShortLived compare.WordLog `json:",omitzero"`
 	// Faults counts all that have begun. Work has an entry for each time that the stores were read.
 	Faults int
 	Work   []Work

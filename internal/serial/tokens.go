@@ -62,7 +62,7 @@ func (j *judge) lostToken(got state.Changes) (lost compare.Token, ok bool) {
 }
 
 // tokens returns those of a run with some data and some calls.
-func (j *judge) tokens(data state.Changes, began time.Time, calls []Call, r compare.Record) []compare.Token {
+func (j *judge) tokens(data state.Changes, began time.Time, calls []Call, log compare.WordLog) []compare.Token {
 	var cookies state.Changes
 	for _, c := range calls {
 		d := &state.Delta{Table: j.responseTable(c.Action), Began: began}
@@ -72,7 +72,7 @@ func (j *judge) tokens(data state.Changes, began time.Time, calls []Call, r comp
 		}
 		cookies = append(cookies, d)
 	}
-	return j.model.Tokens(j.withResponses(data, began, calls), cookies, r)
+	return j.model.Tokens(j.withResponses(data, began, calls), cookies, log)
 }
 
 // comparedTokens leaves out the tokens whose tables the test ignores.

@@ -13,7 +13,7 @@ import (
 var tokens = []string{"f3a9c1d7e5", "b8e2d4a6c0", "d1c7f5b3a9"}
 
 // recordOf returns the record of a run whose first reading comes after a minute, and has some short-lived keys.
-func recordOf(left time.Duration, keys ...string) (r compare.Record) {
+func recordOf(left time.Duration, keys ...string) (r compare.WordLog) {
 	r.Add(nil, nil, epoch)
 	var rows []state.ShortLived
 	for _, key := range keys {

@@ -2,92 +2,12 @@ package compare
 
 import (
 	"cmp"
-	"iter"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
-
-// Short-lived rows are not compared, since most are locks and caches. But one may be the only record of a token that
-// the program has handed out, such as the code in a mail. So each run notes which words those rows have had.
-
-// A Record has the words of all short-lived rows that a run has read.
-type Record struct {
-	Words map[string]Holder `json:",omitempty"`
-	// Readings has the times at which the run has read them. The first is its start.
-	Readings []time.Time `json:",omitempty"`
-}
-
-// A Holder is the short-lived row in which a word was first read. It is zero if that row is not the word's only
-// record, or is older than the run.
-type Holder struct {
-	Table string        `json:",omitempty"`
-	Left  time.Duration `json:",omitempty"`
-	// IsOwn says that the word is in [state.ShortLived.Own].
-	IsOwn bool `json:",omitempty"`
-}
-
-// minTokenLen is the length of the shortest codes that people get.
-const minTokenLen = 4
-
-// Add notes a reading, with its short-lived rows and all others.
-func (r *Record) Add(shortLived []state.ShortLived, lasting state.State, now time.Time) {
-	isStart := r.Readings == nil
-	if r.Readings = append(r.Readings, now); isStart {
-		r.Words = make(map[string]Holder)
-	}
-	fresh := make(map[string]Holder)
-	for _, s := range shortLived {
-		for word := range wordsOf(s.Row) {
-			if _, isKnown := r.Words[word]; isKnown || len(word) < minTokenLen {
-				continue
-			}
-			isOwn := mentions(s.Own, func(other string) bool { return other == word })
-			if !fresh[word].IsOwn {
-				fresh[word] = Holder{strings.ReplaceAll(s.Table, word, "*"), s.Left, isOwn}
-			}
-		}
-	}
-	for word := range fresh {
-		r.Words[word] = Holder{}
-	}
-	if isStart || len(fresh) == 0 {
-		return
-	}
-	for _, table := range lasting {
-		if table.Sent {
-			continue
-		}
-		for word := range wordsOf(table.Rows...) {
-			delete(fresh, word)
-		}
-	}
-	maps.Copy(r.Words, fresh)
-}
-
-// Clone returns a record that later readings don't change.
-func (r *Record) Clone() Record { return Record{maps.Clone(r.Words), slices.Clone(r.Readings)} }
-
-func wordsOf(rows ...state.Row) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for _, row := range rows {
-			if mentions(row, func(word string) bool { return !yield(word) }) {
-				return
-			}
-		}
-	}
-}
-
-// longestGap returns the longest time between two readings, up to the first that could see some moment.
-func (r *Record) longestGap(until time.Time) (longest time.Duration) {
-	for i := 1; i < len(r.Readings) && r.Readings[i-1].Before(until); i++ {
-		longest = max(longest, r.Readings[i].Sub(r.Readings[i-1]))
-	}
-	return longest
-}
 
 // A Token is a random word in a response, or in what a program has sent to somebody else.
 type Token struct {
@@ -100,33 +20,38 @@ type Token struct {
 	seen     time.Time
 }
 
-// A search finds out where a run has stored its tokens.
-type search struct {
-	Record
-	// lasting has the words that the run has written to other rows, and lengths those of the record's words.
-	lasting map[string]bool
+// storedWords are the words that a run has stored anywhere.
+type storedWords struct {
+	shortLived map[string]Holder
+	// lengths are those of the short-lived words.
 	lengths []int
+	lasting map[string]bool
 }
 
-// Tokens returns those of a run. All words of its cookies count as random.
-func (m *Model) Tokens(run, cookies state.Changes, r Record) (all []Token) {
-	s, tables := search{Record: r, lasting: make(map[string]bool)}, m.split(m.WithKeys(run))
-	for word := range r.Words {
+func storedWordsOf(tables state.Changes, log WordLog) storedWords {
+	s := storedWords{shortLived: log.Words, lasting: make(map[string]bool)}
+	for word := range log.Words {
 		s.lengths = append(s.lengths, len(word))
 	}
 	s.lengths = slices.Compact(slices.Sorted(slices.Values(s.lengths)))
+	isNotIssued := func(c state.Cell) bool { return !strings.HasPrefix(c.Column, state.IssuedColumn) }
 	for _, d := range tables.Only(state.Stored) {
 		for _, row := range d.Written() {
 			if d.Sent { // an outside API keeps the ids that it gives out
-				row = slices.DeleteFunc(slices.Clone(row), func(c state.Cell) bool {
-					return !strings.HasPrefix(c.Column, state.IssuedColumn)
-				})
+				row = slices.DeleteFunc(slices.Clone(row), isNotIssued)
 			}
-			for word := range wordsOf(row) {
+			for word := range wordsIn(row) {
 				s.lasting[word] = true
 			}
 		}
 	}
+	return s
+}
+
+// Tokens returns those of a run. All words of its cookies count as random.
+func (m *Model) Tokens(run, cookies state.Changes, log WordLog) (all []Token) {
+	tables := m.split(m.WithKeys(run))
+	s := storedWordsOf(tables, log)
 	for _, d := range tables {
 		if !d.Sent && d.Origin != state.Response {
 			continue
@@ -139,7 +64,7 @@ func (m *Model) Tokens(run, cookies state.Changes, r Record) (all []Token) {
 	}
 	for _, d := range cookies {
 		for _, row := range rawRows(d).written {
-			for word := range wordsOf(row.Raw) {
+			for word := range wordsIn(row.Raw) {
 				all = append(all, s.token(row, row.Raw[0].Column, word))
 			}
 		}
@@ -147,7 +72,7 @@ func (m *Model) Tokens(run, cookies state.Changes, r Record) (all []Token) {
 	return all
 }
 
-func (s search) token(row *Row, column, word string) Token {
+func (s storedWords) token(row *Row, column, word string) Token {
 	t := Token{Table: row.Table, Column: column, seen: row.Seen(column)}
 	forms := append(formsOf(word, s.lengths), word)
 	switch {
@@ -158,7 +83,7 @@ func (s search) token(row *Row, column, word string) Token {
 		return t
 	}
 	for _, form := range forms {
-		holder, isStored := s.Words[form]
+		holder, isStored := s.shortLived[form]
 		t.isStored = t.isStored || isStored
 		// The id of a request may get into a rate limit or a cached response, although no client ever sends it back.
 		if holder.IsOwn || row.Table.Sent {
@@ -169,7 +94,7 @@ func (s search) token(row *Row, column, word string) Token {
 }
 
 // LostToken returns a token that a run has handed out without storing it, with the holder that it has in a reference.
-func LostToken(got, want []Token, r Record) (_ Token, ok bool) {
+func LostToken(got, want []Token, log WordLog) (_ Token, ok bool) {
 	for _, wanted := range want {
 		if wanted.Holder.Left == 0 {
 			continue
@@ -177,7 +102,7 @@ func LostToken(got, want []Token, r Record) (_ Token, ok bool) {
 		var lost Token
 		surplus := 0 // of the stored tokens in that column
 		for _, t := range wanted.peersIn(got) {
-			mayHaveExpired := r.longestGap(t.seen) >= wanted.Holder.Left
+			mayHaveExpired := log.longestGap(t.seen) >= wanted.Holder.Left
 			if t.isStored || mayHaveExpired {
 				surplus++
 			} else {

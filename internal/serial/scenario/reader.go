@@ -21,7 +21,7 @@ type reader struct {
 	// references, but it never matters which replica has done the work.
 	aliases map[string]string
 	// shortLived is zero unless some store may have such rows.
-	shortLived compare.Record
+	shortLived compare.WordLog
 	// detours are the logins that the run has repeated.
 	detours []state.Detour
 }

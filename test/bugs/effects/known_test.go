@@ -90,44 +90,45 @@ var besideKnown = map[string]struct {
 	findings     int      // in the baseline
 	want         string   // matches the list of new findings
 	kinds        []string // of faults; nil stands for those of the shop
+	isLong       bool
 }{
 	"table": {
 		inSteps(passOn, audit), inSteps(passOn, audit, notify), 1,
 		`partial effect: POST /orders/\$value, after an error\s+rows missing from POST pay.example/events\n`,
-		nil,
+		nil, true,
 	},
 	"response": {
 		inSteps(passOn, audit), inSteps(func(error) error { return nil }, audit), 1,
 		`partial effect: POST /orders/\$value → accepted\s+rows missing from audit\n`,
-		resets,
+		resets, false,
 	},
 	"kind": {
 		inSteps(passOn, audit), inSteps(passOn, func(db *database, key string) error {
 			return db.retry(func(d *data) { d.Audit = append(d.Audit, key) })
 		}), 1, `duplicated effect: POST /orders/\$value → accepted\s+extra rows in audit\n`,
-		resets,
+		resets, false,
 	},
 	"request": {
 		withRequests(inSteps(passOn, audit), "POST /orders/$value"),
 		withRequests(inSteps(passOn, audit), "POST /orders/$value", "POST /orders/gift-$value"), 1,
 		`partial effect: POST /orders/gift-\$value, after an error\s+rows missing from audit\n`,
-		resets,
+		resets, true,
 	},
 	"column": {
 		racing(false), racing(true), 1,
 		`no serial order: POST /orders/\$value racing with POST /orders/\$value → accepted\s+` +
 			`wrong values in State.counted\n`,
-		[]string{"stall"},
+		[]string{"stall"}, false,
 	},
 	"duplicate": {
 		repeating(audit), repeating(audit, notify), 1,
 		`duplicated effect: POST /orders/\$value → accepted\s+extra rows in POST pay.example/events\n`,
-		nil,
+		nil, false,
 	},
 	"panic": {
 		panicking(func() { _ = new(data).Orders[0] }), panicking(func() { _ = new(order).Deleted.Unix() }), 1,
 		`panic: POST /orders/\$value\s+panic in .* nil pointer dereference\n`,
-		resets,
+		resets, false,
 	},
 }
 
@@ -166,7 +167,7 @@ func TestSecondBugBesideKnownFinding(t *testing.T) {
 	}
 	for name, c := range besideKnown {
 		t.Run(name, func(t *testing.T) {
-			if name == "table" || name == "request" {
+			if c.isLong {
 				long(t)
 			}
 			dir := t.TempDir()
