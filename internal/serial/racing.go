@@ -27,24 +27,38 @@ func (l *lister) addRacesOfReleases() {
 		for _, listed := range usual {
 			replicasMayRace := stage.Server != "" && (listed.Purpose == results.Alone || listed.Purpose == results.Job)
 			if listed.Purpose == results.Race || replicasMayRace {
-				l.list = append(l.list, raceAt(stage, listed))
+				l.list = append(l.list, l.raceAt(stage, listed))
 			}
 		}
 	}
 }
 
 // raceAt returns a scenario as a race of releases.
-func raceAt(stage plan.Rollout, s results.Scenario) results.Scenario {
-	if s.Purpose == results.Race && !s.HasJob {
+func (l *lister) raceAt(stage plan.Rollout, s results.Scenario) results.Scenario {
+	if s.HasOvertaking() {
 		opposite := stage
 		opposite.Server = stage.Server.Other()
-		s.Reverse = cmp.Or(s.Reverse, s.Opening) + opposite.String()
+		s.Reverse = l.openingOfOvertaker(s) + opposite.String()
+	}
+	for _, n := range changing(l.Deploy.Nodes[:stage.Upgraded]) {
+		if !n.IsJob {
+			s.Upgraded = append(s.Upgraded, n.Name)
+		}
 	}
 	s.Purpose, s.Rollout = results.Race, &stage
 	s.Opening += stage.String()
 	s.Code += stage.String()
 	s.Single, s.Sides = "", nil
 	return s
+}
+
+// openingOfOvertaker returns one that shows the calls of the second request of a race.
+func (l *lister) openingOfOvertaker(race results.Scenario) string {
+	if !race.HasJob {
+		return cmp.Or(race.Reverse, race.Opening)
+	}
+	t := l.profile.best(l.index(race.Steps[len(race.Steps)-1].Request))
+	return l.describe(results.Alone, results.SameRows, t.setup, l.send(t.action, plan.Afterwards)).Opening
 }
 
 // routed returns the steps of a race of releases, each with the release that gets its request.

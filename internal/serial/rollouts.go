@@ -25,9 +25,12 @@ type Deploy struct {
 
 // A DeployedNode is one that a deploy upgrades.
 type DeployedNode struct {
+	Name string
 	// Service is the same for replicas behind one name, or is "".
 	Service string
 	IsJob   bool
+	// IsSame says that both releases give it the same programs, files and settings.
+	IsSame bool
 }
 
 // addRollouts adds the scenarios that send a write during the deploy, alone and with each job that follows it.
@@ -135,16 +138,21 @@ func (d *Deploy) mixedRollouts() (all []plan.Rollout) {
 	return all
 }
 
-// racingRollouts returns the stages at which one release may overtake the other.
+// racingRollouts returns the stages at which the old release may race with the new one, or on its schema. A node that
+// stays the same belongs to both, so the usual worlds have its races.
 func (d *Deploy) racingRollouts() (all []plan.Rollout) {
 	for upgraded := 1; upgraded < len(d.Nodes); upgraded++ {
-		done, left := d.Nodes[:upgraded], d.Nodes[upgraded:]
+		done, left := changing(d.Nodes[:upgraded]), changing(d.Nodes[upgraded:])
+		if d.Nodes[upgraded-1].IsSame || lasting(left) == 0 {
+			continue
+		}
+		awaitsMigration := lasting(done) == 0 && left[0].IsJob
 		isThirdReplica := upgraded > 1 && d.splitsService(upgraded) && d.splitsService(upgraded-1)
-		if lasting(done) == 0 || lasting(left) == 0 || isThirdReplica {
+		if awaitsMigration || isThirdReplica {
 			continue
 		}
 		servers := []plan.Release{""}
-		if d.Servers > 1 || d.splitsService(upgraded) {
+		if d.Servers > 1 && lasting(done) > 0 || d.splitsService(upgraded) {
 			servers = []plan.Release{plan.OldRelease, plan.NewRelease}
 		}
 		for _, server := range servers {
@@ -158,6 +166,10 @@ func (d *Deploy) racingRollouts() (all []plan.Rollout) {
 func (d *Deploy) splitsService(upgraded int) bool {
 	service := d.Nodes[upgraded].Service
 	return service != "" && service == d.Nodes[upgraded-1].Service
+}
+
+func changing(nodes []DeployedNode) []DeployedNode {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n DeployedNode) bool { return n.IsSame })
 }
 
 // lasting counts the nodes that are no jobs.

@@ -107,8 +107,11 @@ type Scenario struct {
 	// Sides is set for two writes that need not overlap unless they conflict. It has the openings that show what each
 	// of them touches, together with the requests that prepare its data and not the other's.
 	Sides [][]string `json:"sides,omitempty"`
-	// Reverse is set for a race of two different requests. It is the opening in which the other one comes first.
+	// Reverse is set for a race of two different requests, or of two releases. It is the opening in which the other one
+	// comes first.
 	Reverse string `json:"reverse,omitempty"`
+	// Upgraded is set for a race of releases. It has the nodes that run the new one.
+	Upgraded []string `json:"upgraded,omitempty"`
 	// Settle is how long the work of a request takes at most.
 	Settle time.Duration `json:"settle"`
 	// Pair numbers the scenarios with the same requests of an existing test, from 1. A spare one is swept only if all

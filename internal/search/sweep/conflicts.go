@@ -47,7 +47,7 @@ func (r *requestPlan) noteSurvey(baseline *injection, o *pool.Outcome) (list []*
 		}
 		stalls := stallsAgainst(first, second.Footprint)
 		if race.Rollout != nil {
-			stalls = stallsOfReleases(race, first, second)
+			stalls = r.stallsOfReleases(race, first, second)
 		}
 		list = append(list, r.injectionsInto(race, stalls)...)
 		return true
@@ -100,22 +100,5 @@ func stallsAgainst(first *faults.Sweep, second footprint.Set) []faults.RequestFa
 	}
 	return slices.DeleteFunc(slices.Clone(first.OfRequest), func(f faults.RequestFault) bool {
 		return !f.Touches.Conflicts(second)
-	})
-}
-
-// stallsOfReleases is stallsAgainst during a deploy. If one node serves both requests, they meet only one release until
-// the first has its response.
-func stallsOfReleases(race *results.Scenario, first, second *faults.Sweep) []faults.RequestFault {
-	if race.Overlap != results.SameRows && !first.Footprint.Conflicts(second.Footprint) {
-		return nil
-	}
-	servers := make(map[string]bool)
-	for _, f := range slices.Concat(first.OfRequest, second.OfRequest) {
-		if f.Awaited && f.Effect == faults.Stalled {
-			servers[f.Groups[0][0]] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(stallsAgainst(first, second.Footprint)), func(f faults.RequestFault) bool {
-		return f.Awaited && len(servers) == 1
 	})
 }

@@ -96,7 +96,7 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 		return never
 	case f.Kind == faults.Hold && !f.Embedded: // the stalls at its calls cover most of these
 		return unlikely
-	case s.HasJob:
+	case s.HasJob, s.Rollout != nil:
 		return elsewhere
 	case s.Overlap == results.Apart && !f.Awaited:
 		return unlikely
@@ -106,14 +106,6 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 		return betweenWrites
 	}
 	return elsewhere
-}
-
-// mayMeetOtherRelease reports whether that could do anything to the same data during a stall.
-func mayMeetOtherRelease(s *results.Scenario, f faults.RequestFault) bool {
-	if f.Kind == faults.Hold && !f.Embedded { // releases share no memory
-		return false
-	}
-	return s.HasOvertaking() || f.Replicated && !f.Awaited
 }
 
 // inTurns orders the worlds of a stage. Within a rank, each scenario gets one world before any gets its second. The worlds

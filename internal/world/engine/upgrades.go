@@ -142,21 +142,24 @@ func (w *World) namedDeploy(r control.Release) (_ *serial.Deploy, _ []control.Pr
 		}
 		return nil, nil, errors.New("no node would get another program, so there is no deploy to check")
 	}
-	var old, next []control.Program
-	differs := r.Versions != nil
+	var programs []control.Program
+	var nodes []serial.DeployedNode
 	for _, t := range turns {
-		old, next, differs = append(old, t.Old...), append(next, t.New...), differs || t.Differs
-	}
-	if !differs {
-		if differs, err = w.programsDiffer(d.From, next); err != nil || !differs {
-			d.LeftOut = fmt.Sprintf("no program, file or setting has changed since %.12s", d.From)
-			return d, nil, err
+		differs := r.Versions != nil || t.Differs
+		if !differs {
+			if differs, err = w.programsDiffer(d.From, t.New); err != nil {
+				return nil, nil, err
+			}
 		}
+		programs = slices.Concat(programs, t.Old, t.New)
+		nodes = append(nodes, serial.DeployedNode{Name: t.Node, Service: t.Service, IsJob: t.IsJob, IsSame: !differs})
 	}
-	for _, t := range turns {
-		d.Nodes = append(d.Nodes, serial.DeployedNode{Service: t.Service, IsJob: t.IsJob})
+	if !slices.ContainsFunc(nodes, func(n serial.DeployedNode) bool { return !n.IsSame }) {
+		d.LeftOut = fmt.Sprintf("no program, file or setting has changed since %.12s", d.From)
+		return d, nil, nil
 	}
-	return d, slices.Concat(old, next), nil
+	d.Nodes = nodes
+	return d, programs, nil
 }
 
 // programsDiffer reports whether any of some programs of the working tree is another than at a commit.

@@ -20,6 +20,8 @@ import (
 type RequestFault struct {
 	SweptFault
 	Site Site
+	// Node makes the call.
+	Node string `json:",omitempty"`
 	// Key is the same for this fault at this call in each request that runs the same code.
 	Key string
 	// Line is the same for the calls that one line of the program makes; see [Write].
@@ -102,7 +104,7 @@ func (pl *Planner) sweepRequest(out *Sweep) {
 		}
 		isReplica := func(node string) bool { return node != c.Node && len(services([]string{node, c.Node})) == 1 }
 		atCall := RequestFault{
-			Site: c.site.site(c.site.path), Line: hash(step), Writes: writes(c), Later: later,
+			Site: c.site.site(c.site.path), Node: c.Node, Line: hash(step), Writes: writes(c), Later: later,
 			Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
 		}
 		atCall.HasSequel = slices.ContainsFunc(calls, func(next *surveyedCall) bool {

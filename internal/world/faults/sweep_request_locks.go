@@ -75,7 +75,7 @@ func (pl *Planner) requestHolds(calls []*surveyedCall) (list []RequestFault) {
 		f := at.holds([]lockVisit{at.visit}, kernel.LongestHold)[0]
 		f.Inject, f.Effect = 1, Stalled
 		hold := RequestFault{
-			SweptFault: f, Site: at.site(), Key: hash(Hold + at.path.Key), Awaited: true,
+			SweptFault: f, Site: at.site(), Node: at.node, Key: hash(Hold + at.path.Key), Awaited: true,
 			Embedded: pl.survey.writers[at.node] || !slices.ContainsFunc(pl.survey.calls, usesServer),
 		}
 		if hold.Embedded || pl.mayGuardData(at.path) {
