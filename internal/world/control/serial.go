@@ -154,7 +154,8 @@ type Serial interface {
 	Turns(Release) ([]Turn, error)
 	// Node returns the node of a turn, or nil if the world does not have it yet.
 	Node(name string) api.Node
-	// Avoid has the names that some nodes share with others lead to those others, until end is called.
+	// Avoid has the names that some nodes share with others lead to those others, until end is called. Only the
+	// latest call that has not ended counts.
 	Avoid(nodes []string) (end func())
 	// AtCommit counts the commits of some nodes until end is called, from 1 and over all of its calls. At one of them it
 	// has the goroutine call f, before that can go on.

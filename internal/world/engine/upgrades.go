@@ -33,6 +33,8 @@ type releases struct {
 	programs map[string]control.Program
 	commits  commitWatch
 	writes   *writeWatch
+	// avoided has the nodes of each call of Avoid that has not ended.
+	avoided []*[]string
 	// queried is nil unless the words of queries are noted.
 	queried map[string]bool
 }
@@ -329,11 +331,21 @@ func (c serialControl) Node(name string) api.Node {
 }
 
 func (c serialControl) Avoid(nodes []string) (end func()) {
-	set := func(avoided bool) {
-		for _, name := range nodes {
-			hooks.OfHost(c.w.nodes.Named(name).Host).Avoid(avoided)
-		}
+	r := &c.w.releases
+	r.avoided = append(r.avoided, &nodes)
+	c.w.avoidLatest()
+	return func() {
+		r.avoided = slices.DeleteFunc(r.avoided, func(other *[]string) bool { return other == &nodes })
+		c.w.avoidLatest()
 	}
-	set(true)
-	return func() { set(false) }
+}
+
+func (w *World) avoidLatest() {
+	var latest []string
+	if all := w.releases.avoided; len(all) > 0 {
+		latest = *all[len(all)-1]
+	}
+	for _, n := range w.nodes.All() {
+		hooks.OfHost(n.Host).Avoid(slices.Contains(latest, n.Name))
+	}
 }
