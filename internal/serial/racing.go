@@ -15,7 +15,7 @@ import (
 // up. Their references stop the deploy at the same stage, and send each request to the same release, one at a time.
 
 // IsRaceOfReleases reports whether a scenario has one release overtake the other.
-func (sc *Scenario) IsRaceOfReleases() bool { return sc.Rollout != nil && sc.Rollout.Racing }
+func (sc *Scenario) IsRaceOfReleases() bool { return sc.Rollout.IsRacing() }
 
 // addRacesOfReleases repeats some of the scenarios that have been listed, at each stage that has both releases.
 func (l *lister) addRacesOfReleases() {

@@ -92,6 +92,9 @@ func (r Rollout) Next() (_ Rollout, ok bool) {
 	return r, r.Handover <= maxHandovers
 }
 
+// IsRacing returns Racing. The rollout may be nil.
+func (r *Rollout) IsRacing() bool { return r != nil && r.Racing }
+
 // IsMixed reports whether both releases run.
 func (r *Rollout) IsMixed() bool { return r != nil && r.Upgraded > 0 }
 

@@ -96,7 +96,7 @@ func (s *Sweep) first() *injection {
 		return new(injection)
 	}
 	listed := results.Scenario{Scenario: *s.Scenario} // if the test has no such one, it gets the faults of a request alone
-	if s.Scenario.HasTest() {
+	if s.Scenario.HasTest() || s.Scenario.Rollout.IsRacing() {
 		listed.Purpose = results.Race
 	}
 	for _, other := range told.Scenarios {

@@ -5,9 +5,12 @@ import (
 	"flag"
 	"net/http"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/hooks"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/workload"
 )
@@ -150,4 +153,30 @@ func TestLocksOfTwoReleases(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A stalled request still prefers its release while the next one is sent to the other.
+func TestLatestRequestChoosesItsRelease(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		addresses := make(map[string][]string)
+		var client *sim.Node
+		for _, name := range []string{"old", "new"} {
+			client = w.Node(name, func(context.Context, *sim.Node) error { return nil })
+			if err := hooks.OfHost(client.Net()).AddName("api"); err != nil {
+				w.Fatal(err)
+			}
+			addresses[name], _ = client.Net().LookupHost(context.Background(), name)
+		}
+		expect := func(release string) {
+			if got, err := client.Net().LookupHost(context.Background(), "api"); !slices.Equal(got, addresses[release]) {
+				w.Errorf("api is at %v (%v); want the %s release", got, err, release)
+			}
+		}
+		avoid := control.OfWorld(w).Serial().Avoid
+		defer avoid([]string{"old"})()
+		end := avoid([]string{"new"})
+		expect("old")
+		end()
+		expect("new")
+	})
 }

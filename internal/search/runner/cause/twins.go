@@ -77,7 +77,7 @@ func (s TwinSearch) Find(d *results.Detail, f *results.Failure, passes func(plan
 
 // serialTwin tries the requests of a scenario one at a time, without faults.
 func serialTwin(c plan.Case, passes func(plan.Case) bool) *plan.Twin {
-	scenario := plan.Scenario{Steps: slices.Clone(c.Scenario.Steps)}
+	scenario := plan.Scenario{Steps: slices.Clone(c.Scenario.Steps), Rollout: c.Scenario.Rollout}
 	for i := range scenario.Steps {
 		step := &scenario.Steps[i]
 		if step.Start == plan.Together {

@@ -63,3 +63,11 @@ func TestReplayOfManyFaultsTriesOnlyNone(t *testing.T) {
 		t.Errorf("the runs have %v faults; want one run without any", tried)
 	}
 }
+
+func TestTwinOfARaceKeepsItsDeploy(t *testing.T) {
+	race := &plan.Scenario{Steps: []plan.Step{{Request: "pay"}}, Rollout: &plan.Rollout{Upgraded: 1, Racing: true}}
+	isSameWithoutFaults := func(c plan.Case) bool { return c.Faults == nil && reflect.DeepEqual(c.Scenario, race) }
+	if serialTwin(plan.Case{Scenario: race, Faults: kills(1)}, isSameWithoutFaults) == nil {
+		t.Error("the twin has another scenario")
+	}
+}
