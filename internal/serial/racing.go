@@ -89,28 +89,64 @@ func (j *judge) workingInEitherRelease(got state.Changes, diff comparison) *orde
 		return nil
 	}
 	for _, o := range j.allowed {
-		if o.pace == usualPace && apartFrom(diff(got, o), j.intendedWork(o.usual())) == nil {
+		if o.script.Key() != o.usual().script.Key() {
+			continue
+		}
+		inOld, inNew := j.inOneRelease(o, UpgradeLast), j.inOneRelease(o, UpgradeFirst)
+		intended := j.amongLaterWork(o, j.model.DiffRows(inOld, inNew))
+		isBeyondBoth := exceedsBoth(j.model.DiffRows(got, inOld), j.model.DiffRows(got, inNew))
+		if apartFrom(diff(got, o), intended) == nil && !isBeyondBoth {
 			return &o
 		}
 	}
 	return nil
 }
 
-// intendedWork returns how the releases differ in what they do after their responses to the requests of an order.
-func (j *judge) intendedWork(o order) []compare.Difference {
-	sc := *j.history.Scenario
-	sc.Rollout, sc.Steps = &plan.Rollout{From: sc.Rollout.From}, routed(o.script.Steps, "")
-	inOld, inNew := j.reference(deployed(&sc, UpgradeLast)), j.reference(deployed(&sc, UpgradeFirst))
-	intended := j.modelOfDeploy(&sc, AfterHours).DiffRows(inOld.Changes[AfterHours], inNew.Changes[AfterHours])
-	if intended == nil || Skipped(sc.Steps) > 0 { // nothing tells the work of a job apart
-		return intended
+// inOneRelease returns the data that an order leaves if one release does all of it.
+func (j *judge) inOneRelease(o order, when Upgrade) state.Changes {
+	o.script.Steps, o.script.Upgrade, o.script.Upgraded = routed(o.script.Steps, ""), when, 0
+	return j.reference(o.script).Changes[j.stage]
+}
+
+// exceedsBoth reports whether a reading has a number that is not between those of two references, or a copy of a row
+// that neither has. No way to share the work leads to that.
+func exceedsBoth(fromOld, fromNew []compare.Difference) bool {
+	for _, a := range fromOld {
+		for _, b := range fromNew {
+			if a.Got == nil || b.Got == nil || !meet(a, b) {
+				continue
+			}
+			if isInsert(a) && isInsert(b) && (a.Copy || b.Copy) {
+				return true
+			}
+			isOnOneSide := func(column string) bool {
+				if !slices.Contains(b.Columns, column) {
+					return false
+				}
+				one, other := change(a, column), change(b, column)
+				return one != nil && other != nil && one.Sign() == other.Sign()
+			}
+			if slices.Equal(a.Got.Raw, b.Got.Raw) && slices.ContainsFunc(a.Columns, isOnOneSide) {
+				return true
+			}
+		}
 	}
+	return false
+}
+
+// amongLaterWork returns those of some differences that may be due to what follows the responses of an order.
+func (j *judge) amongLaterWork(o order, all []compare.Difference) []compare.Difference {
+	sc := *j.history.Scenario
+	if all == nil || Skipped(sc.Steps) > 0 { // nothing tells the work of a job apart
+		return all
+	}
+	sc.Rollout = &plan.Rollout{From: sc.Rollout.From}
 	var work []compare.Difference
 	for _, input := range o.inputs() {
 		sc.Steps = []Step{{Input: Input{input.Action, Main}}}
 		work = append(work, j.laterWork(&sc)...)
 	}
-	return slices.DeleteFunc(intended, func(d compare.Difference) bool {
+	return slices.DeleteFunc(all, func(d compare.Difference) bool {
 		mayShowWork := work != nil && d.Table().Origin != state.Stored
 		return !mayShowWork && !touches(d, work)
 	})

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"runtime"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -106,23 +107,39 @@ func TestMigrationThatLosesAValue(t *testing.T) {
 	testDeploy(t, next, time.Second, `^lost effect: after the upgrade, orders has lost "value-1"`)
 }
 
-// lockingRelease returns an API that reads the stock and writes it back under a lock with some name, or none for "".
-func lockingRelease(db *database, held map[string]bool, lock string) func(context.Context, *sim.Node) error {
-	order := func(db *database, key string) error {
-		for isTaken := lock != ""; isTaken; time.Sleep(50 * time.Millisecond) {
-			db.retry(func(*data) { isTaken, held[lock] = held[lock], true })
+// A lockingRelease reads the stock and writes it back, under a lock with some name, or none for "". A second after each
+// order it takes out some more for samples.
+type lockingRelease struct {
+	lock    string
+	samples int
+}
+
+func (r lockingRelease) boot(db *database, held map[string]bool) func(context.Context, *sim.Node) error {
+	takeOut := func(count int, with func(*data)) error {
+		for isTaken := r.lock != ""; isTaken; time.Sleep(50 * time.Millisecond) {
+			db.retry(func(*data) { isTaken, held[r.lock] = held[r.lock], true })
 		}
-		defer db.retry(func(*data) { delete(held, lock) })
+		defer db.retry(func(*data) { delete(held, r.lock) })
 		var stock int
 		db.retry(func(d *data) { stock = d.Stock })
 		return db.do(func(d *data) {
-			d.add(key)
-			d.Stock = stock - 2
+			with(d)
+			d.Stock = stock - count
 		})
 	}
 	return func(ctx context.Context, _ *sim.Node) error {
-		go shop{order: order}.serve(db)
+		var work sync.WaitGroup
+		go shop{order: func(_ *database, key string) error {
+			if r.samples > 0 {
+				work.Go(func() {
+					time.Sleep(time.Second)
+					takeOut(r.samples, func(*data) {})
+				})
+			}
+			return takeOut(10, func(d *data) { d.add(key) })
+		}}.serve(db)
 		<-ctx.Done()
+		work.Wait()
 		return nil
 	}
 }
@@ -133,18 +150,23 @@ func TestLocksOfTwoReleases(t *testing.T) {
 	}
 	flag.Set("sim.part", "deploy") // the other worlds have only the old release
 	defer flag.Set("sim.part", "1/1")
-	for _, test := range []struct{ name, old, next, expect string }{
-		{"the deploy fixes a race", "", "stock", ""},
-		{"another name", "stock", "inventory", `^no serial order: .*stock`},
-		{"the deploy brings a race", "stock", "", `^no serial order: .*stock`},
+	const lostUpdate = `^no serial order: .*stock`
+	for _, test := range []struct {
+		name      string
+		old, next lockingRelease
+		expect    string
+	}{
+		{"the deploy fixes a race", lockingRelease{}, lockingRelease{lock: "stock"}, ""},
+		{"the deploy brings a race", lockingRelease{lock: "stock"}, lockingRelease{}, lostUpdate},
+		{"another name, and other later work", lockingRelease{"stock", 1}, lockingRelease{"inventory", 2}, lostUpdate},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			sim.Config{Planted: test.expect != "", Expect: test.expect}.Test(t, func(w *sim.World) {
 				db, held := new(database), make(map[string]bool)
 				w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
-				w.Node("api-1", lockingRelease(db, held, test.old))
-				w.Node("api-2", lockingRelease(db, held, test.old))
-				w.Version("next", lockingRelease(db, held, test.next))
+				w.Node("api-1", test.old.boot(db, held))
+				w.Node("api-2", test.old.boot(db, held))
+				w.Version("next", test.next.boot(db, held))
 				servers := []string{"api-1", "api-2"}
 				workload.Run(w, workload.System[*workload.HTTP]{Servers: servers, Connect: workload.ConnectHTTP},
 					workload.Serial[*workload.HTTP]{
