@@ -99,7 +99,7 @@ func (b Bug) needsPowerFailure() bool { return !b.Cause.Admits("kill") }
 // so a bug that needs it to lose some must not hide one that any restart shows. Like lookPast, it returns the run that
 // is left with the symptom of the bug, or else only the bugs that were met so far.
 func (k Known) afterPlainRestarts(p pool.Pool, r Remainder, bug Bug, met []int) Remainder {
-	t := r.Task
+	t := forOtherFaults(r.Task)
 	t.Case, t.Withheld = r.PlainCase(), nil
 	isMilder := false
 	for i, f := range t.Faults {
@@ -159,7 +159,7 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		if hits == nil || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
-		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), r.Task}
+		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), forOtherFaults(r.Task)}
 		for _, hit := range hits {
 			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Fault.String())
 		}

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -158,7 +159,7 @@ func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 		{"each schedule has other values", varying, lost("alice"), "lost alice", true},
 		{"every other schedule passes", everyOther(0), lost("bob", "alice"), "lost alice", true},
 		{"the world's own schedule passes", everyOther(1), lost("bob", "alice"), "lost alice", true},
-		{"it passes, but others have the value", everyOther(1), lost("bob"), "", false},
+		{"the fault makes a frequent value certain", everyOther(1), lost("bob"), "lost bob", true},
 		{"nearly all schedules pass", fromLuck(3, lost("bob"), nil), lost("alice"), "lost alice", true},
 		{"the world needs its fault to fail", always(nil), lost("bob"), "lost bob", false},
 	} {
@@ -207,6 +208,39 @@ func TestBugWithRandomValuesCoversNoneThatAFaultAlwaysLoses(t *testing.T) {
 }
 
 // A kill may turn the clients to a key that they would not have reached without it.
+// The known bug loses a value in seven of ten schedules. After a retry, that is so in 91 of 100.
+func TestFrequentValueIsBlamedOnlyIfAFaultAlwaysLosesIt(t *testing.T) {
+	kill := faults.Fault{Kind: "kill", Groups: [][]string{{"ack"}}}
+	blamed := 0
+	for seed := range uint64(20) {
+		for _, percentAfterKill := range []int{91, 100} {
+			run := pool.Serial(func(t pool.Task) *pool.Outcome {
+				return worldsThat(func(sites []string) []string {
+					percent := 70
+					if sites != nil {
+						percent = percentAfterKill
+					}
+					if rand.New(rand.NewPCG(seed, t.Luck<<1|uint64(len(sites)))).IntN(100) < percent {
+						return []string{fmt.Sprint("lost ", t.Luck%2), "lost alice"}
+					}
+					return []string{fmt.Sprint("lost ", t.Luck%2)}
+				})(t)
+			})
+			task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{kill}}}
+			r := Known{{Failure: failing("lost"), NeedsNoFault: true, Twins: new(Twins)}}.Subtract(run, task, run(task))
+			if r.Failure != nil && percentAfterKill < 100 {
+				t.Errorf("with seed %d, the known bug alone leaves %q", seed, r.Failure.Message)
+			}
+			if r.Failure != nil {
+				blamed++
+			}
+		}
+	}
+	if blamed < 12 { // the first twins may name the value too often to go on
+		t.Errorf("only %d of 20 worlds with a second bug fail", blamed)
+	}
+}
+
 func TestTwinsHaveTheOperationsOfTheirWorld(t *testing.T) {
 	run := pool.Serial(func(t pool.Task) *pool.Outcome {
 		if len(t.Faults) > 0 {

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,6 +17,13 @@ import (
 
 func waiving(t pool.Task, w results.Waiver) pool.Task {
 	t.Waived = append(slices.Clip(t.Waived), w)
+	return t
+}
+
+// forOtherFaults returns a task without the waivers that hold only for its present faults. With others, a bug that
+// needs none may name other values.
+func forOtherFaults(t pool.Task) pool.Task {
+	t.Waived = slices.DeleteFunc(slices.Clone(t.Waived), func(w results.Waiver) bool { return len(w.Only) > 0 })
 	return t
 }
 
@@ -146,24 +154,44 @@ func (ts *Twins) collect(p pool.Pool, wanted results.Values) (usual results.Valu
 	return usual, false
 }
 
-// causedByFaults returns those of some values that a world names whatever its schedule, but that its twins seldom name.
+// causedByFaults returns those of some values that a world names whatever its schedule, unlike its twins.
 func (ts *Twins) causedByFaults(p pool.Pool, t pool.Task, values results.Values) results.Values {
-	const schedules, seldom = 8, settledAfter / 4
-	values = values.Without(ts.values(p, 0))
+	const fewestSchedules, mostSchedules = 8, 2000
+	if first := ts.values(p, 0); slices.Equal(first, ts.values(p, 1)) { // the known bug does not seem to vary
+		values = values.Without(first)
+	}
 	t.Until, t.FIFO = 0, false
-	for i := 0; i < schedules && len(values) > 0; i++ {
+	for schedules := 1; len(values) > 0; schedules++ {
 		t.Luck++
 		values = values.Within(valuesIn(p, t, ts.key))
-	}
-	return slices.DeleteFunc(values, func(value uint32) bool {
-		twins := 0
-		for i := range settledAfter {
-			if slices.Contains(ts.values(p, i), value) {
-				twins++
-			}
+		if schedules < fewestSchedules {
+			continue
 		}
-		return twins > seldom
-	})
+		needed := func(value uint32) float64 { return ts.schedulesToBlame(p, value, max(schedules/2, settledAfter)) }
+		values = slices.DeleteFunc(values, func(value uint32) bool { return needed(value) > mostSchedules })
+		mayBeChance := func(value uint32) bool { return needed(value) > float64(schedules) }
+		if caused := slices.DeleteFunc(slices.Clone(values), mayBeChance); len(caused) > 0 {
+			return caused
+		}
+	}
+	return nil
+}
+
+// schedulesToBlame returns in how many schedules in a row the known bug alone would hardly name a value, to judge by some
+// twins. It gets two chances in each, since a fault may have a write sent again.
+func (ts *Twins) schedulesToBlame(p pool.Pool, value uint32, twins int) float64 {
+	const negligible = 1e-4
+	sparing := 0.0
+	for i := range twins {
+		if !slices.Contains(ts.values(p, i), value) {
+			sparing++
+		}
+	}
+	spared := (sparing - math.Sqrt(sparing)) / float64(twins) // less one standard deviation
+	if spared == 0 {
+		return math.Inf(1)
+	}
+	return math.Log(negligible) / math.Log1p(-spared*spared)
 }
 
 // valuesIn returns what a world's failures with some key name. The world goes past all of its failures.
