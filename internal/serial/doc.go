@@ -14,7 +14,7 @@
 //   - verdict.go combines the readings of a history, and aging.go allows for what time does to them. retries.go
 //     judges what a later retry does, burst.go a burst, deadlock.go an error in a race, and tokens.go short-lived rows.
 //   - rollouts.go lists the stages of a deploy, and deploy.go, meanwhile.go, relay.go and migration.go judge them.
-//     racing.go has one release overtake the other.
+//     racing.go has one release overtake the other, and mixed.go and oldraces.go judge that.
 //   - blindspots.go reports what a test would not notice. varying.go finds out why references differ, and damage.go
 //     tries the judge on damaged ones.
 //   - classify.go names the kind of a difference, finding.go puts it into words, and anomalies.go into data.

@@ -121,12 +121,7 @@ func (j *judge) isIdempotent(o order) bool {
 	if j.Actions[o.calls[0].Action].Idempotent {
 		return true
 	}
-	if !j.history.Scenario.IsRaceOfReleases() {
-		return false
-	}
-	o.script.Steps = routed(o.script.Steps, "")
-	o.script.Upgrade, o.script.Upgraded, o.script.From = 0, 0, ""
-	return !j.repeatsEffect(o)
+	return j.history.Scenario.IsRaceOfReleases() && !j.repeatsEffect(o.inOneRelease(0))
 }
 
 // repeatsEffect reports whether an order that sends one input twice has an effect twice.

@@ -29,7 +29,8 @@ func (w Wallet) Serve(ctx context.Context, url string) error {
 	defer pool.Close()
 	go func() {
 		for ; ctx.Err() == nil; time.Sleep(time.Second) {
-			pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error { return w.sendReceipts(ctx, tx) }) // the next round tries again
+			send := func(tx pgx.Tx) error { return w.sendReceipts(ctx, tx) }
+			pgx.BeginFunc(ctx, pool, send) // the next round tries again
 		}
 	}()
 	return serve(ctx, http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {

@@ -75,7 +75,7 @@ func TestReleasesThatRace(t *testing.T) {
 		{"workers take another lock", Wallet{}, Wallet{ReceiptLock: `LOCK receipts IN SHARE UPDATE EXCLUSIVE MODE`},
 			`^duplicated effect: .*receipts`},
 		{"keys have another form", Wallet{}, Wallet{KeyPrefix: "pay:"}, `^duplicated effect: `},
-		{"race of the old workers hides no other", Wallet{ReceiptLock: noLock}, Wallet{PayLock: rowLock}, `wallet.balance`},
+		{"old race hides no other", Wallet{ReceiptLock: noLock}, Wallet{PayLock: rowLock}, `wallet.balance`},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			sim.Config{Planted: true, Expect: test.expect}.Test(t, deployingWallet(test.old, test.next))

@@ -175,14 +175,9 @@ func (r *Rollout) check(s Scenario) error {
 	releases := []Release{"", OldRelease, NewRelease}
 	isSkip := func(step Step) bool { return step.Skip > 0 }
 	problem := ""
-	race := Rollout{From: r.From, Upgraded: max(r.Upgraded, 1), Server: r.Server, Racing: true}
 	switch {
-	case len(s.Requests()) > 2 || first.Request == "" && !r.Racing || first.Copies > 0 || s.HasTest():
+	case len(s.Requests()) > 2 || first.Copies > 0 || s.HasTest():
 		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one or two requests")
-	case r.Racing && *r != race:
-		problem = "is racing, so it needs upgraded nodes, and can only name a commit and a server besides"
-	case len(s.Requests()) == 2 && !r.Racing && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):
-		problem = "has two requests, so it needs upgraded nodes or a rollback before the request, and can skip no time"
 	case r.From != "" && !commitHash.MatchString(r.From):
 		problem = "is from no whole hash of a commit"
 	case min(r.Upgraded, r.Stopped, r.Client, r.Interrupt, r.Handover) < 0 || r.Client > 1:
@@ -193,7 +188,16 @@ func (r *Rollout) check(s Scenario) error {
 		problem = fmt.Sprintf("has another release than %q or %q", OldRelease, NewRelease)
 	case !slices.Contains([]Rollback{"", BeforeRequest, AfterResponse, AfterWork}, r.Rollback):
 		problem = fmt.Sprintf("has another rollback than %q, %q or %q", BeforeRequest, AfterResponse, AfterWork)
-	case r.IsMixed() && !r.Racing && (r.Worker == "" || r.Stopped > 0 || r.Rollback != ""):
+	case r.Racing:
+		if *r == (Rollout{From: r.From, Upgraded: max(r.Upgraded, 1), Server: r.Server, Racing: true}) {
+			return nil
+		}
+		problem = "is racing, so it needs upgraded nodes, and can only name a commit and a server besides"
+	case first.Request == "":
+		problem = "is not racing, so the setup has to be followed by a request"
+	case len(s.Requests()) == 2 && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):
+		problem = "has two requests, so it needs upgraded nodes or a rollback before the request, and can skip no time"
+	case r.IsMixed() && (r.Worker == "" || r.Stopped > 0 || r.Rollback != ""):
 		problem = "has upgraded nodes, so it needs a worker, and can neither stop a node nor roll back"
 	case r.Interrupt > 0 && (r.IsMixed() || r.Stopped > 0 || r.Rollback != ""):
 		problem = "has an interrupt, so it can't upgrade, stop or roll back any node"

@@ -21,7 +21,8 @@ func mayMeetOtherRelease(s *results.Scenario, f faults.RequestFault) bool {
 
 // stallsOfReleases is stallsAgainst for a race during a deploy.
 func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *faults.Sweep) (list []faults.RequestFault) {
-	if race.Overlap != results.SameRows && !first.Footprint.Conflicts(second.Footprint) {
+	hasConflict := race.Overlap == results.SameRows || first.Footprint.Conflicts(second.Footprint)
+	if !hasConflict && race.Overlap == results.Apart {
 		return nil
 	}
 	isNew := func(f faults.RequestFault) bool { return slices.Contains(race.Upgraded, f.Node) }
@@ -37,6 +38,11 @@ func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *fa
 		if isUntried {
 			list = append(list, f)
 		}
+	}
+	if !hasConflict { // the releases may keep the same thing in two places, which any one world shows
+		isNoStall := func(f faults.RequestFault) bool { return rankOfRace(race, f) == never }
+		list = slices.DeleteFunc(list, isNoStall)
+		return list[:min(len(list), 1)]
 	}
 	return list
 }

@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"net/http"
@@ -144,12 +145,58 @@ func (r lockingRelease) boot(db *database, held map[string]bool) func(context.Co
 	}
 }
 
-func TestLocksOfTwoReleases(t *testing.T) {
+func deployReplicas(w *sim.World, db *database, old, next func(context.Context, *sim.Node) error) {
+	w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+	w.Node("api-1", old)
+	w.Node("api-2", old)
+	w.Version("next", next)
+	workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api-1", "api-2"}, Connect: workload.ConnectHTTP},
+		workload.Serial[*workload.HTTP]{
+			Requests: []string{"POST /orders/$value"}, State: db.state, Storm: sim.Storm{Versions: []string{"next"}},
+		})
+}
+
+// onlyDeploy leaves out the worlds that have only the old release.
+func onlyDeploy(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}
-	flag.Set("sim.part", "deploy") // the other worlds have only the old release
-	defer flag.Set("sim.part", "1/1")
+	flag.Set("sim.part", "deploy")
+	t.Cleanup(func() { flag.Set("sim.part", "1/1") })
+}
+
+// Each release sells the last item once. The old one looks for a status that the new one no longer writes.
+func TestReleaseThatOverlooksAnOrderOfTheOther(t *testing.T) {
+	onlyDeploy(t)
+	selling := func(db *database, status string, sold ...string) func(context.Context, *sim.Node) error {
+		return func(ctx context.Context, _ *sim.Node) error {
+			go shop{order: func(_ *database, key string) (refusal error) {
+				err := db.do(func(d *data) {
+					isTaken := func(o *order) bool { return o.Key != key && slices.Contains(sold, o.Status) }
+					if slices.ContainsFunc(d.Orders, isTaken) {
+						refusal = errRefused
+						return
+					}
+					d.place(key).Status = status
+				})
+				return cmp.Or(err, refusal)
+			}}.serve(db)
+			<-ctx.Done()
+			return nil
+		}
+	}
+	for status, expect := range map[string]string{"placed": "", "open": `^no serial order: .* with either release alone`} {
+		t.Run(status, func(t *testing.T) {
+			sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
+				db := new(database)
+				deployReplicas(w, db, selling(db, "placed", "placed"), selling(db, status, "placed", "open"))
+			})
+		})
+	}
+}
+
+func TestLocksOfTwoReleases(t *testing.T) {
+	onlyDeploy(t)
 	const lostUpdate = `^no serial order: .*stock`
 	for _, test := range []struct {
 		name      string
@@ -163,15 +210,7 @@ func TestLocksOfTwoReleases(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			sim.Config{Planted: test.expect != "", Expect: test.expect}.Test(t, func(w *sim.World) {
 				db, held := new(database), make(map[string]bool)
-				w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
-				w.Node("api-1", test.old.boot(db, held))
-				w.Node("api-2", test.old.boot(db, held))
-				w.Version("next", test.next.boot(db, held))
-				servers := []string{"api-1", "api-2"}
-				workload.Run(w, workload.System[*workload.HTTP]{Servers: servers, Connect: workload.ConnectHTTP},
-					workload.Serial[*workload.HTTP]{
-						Requests: []string{"POST /orders/$value"}, State: db.state, Storm: sim.Storm{Versions: []string{"next"}},
-					})
+				deployReplicas(w, db, test.old.boot(db, held), test.next.boot(db, held))
 			})
 		})
 	}

@@ -1,0 +1,118 @@
+package serial
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/serial/compare"
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// The references of a race of releases have both. This file compares them with those that have only one.
+
+// mixedOutcomes returns a finding if the second of two requests gets an outcome that neither release gives it alone.
+// That needs no overlap: the old release may overlook a booking that the new one has stored elsewhere.
+func (s *Spec) mixedOutcomes(h History) []Finding {
+	j := s.newJudge(h, h.Readings[len(h.Readings)-1].Stage, quick)
+	for _, o := range j.allowed {
+		if len(o.inputs()) != 2 || j.response(o, 0).Outcome != Accepted {
+			continue
+		}
+		second := o.calls[1]
+		hasItsOutcome := func(o order) bool { return (j.response(o, 1).Outcome == Accepted) == (second.Outcome == Accepted) }
+		isUsual := func(when Upgrade) bool {
+			alone := o.inOneRelease(when)
+			return hasItsOutcome(alone) || j.response(alone, 0).Outcome != Accepted
+		}
+		if !hasItsOutcome(o) || isUsual(0) || isUsual(UpgradeLast) || isUsual(UpgradeFirst) {
+			continue
+		}
+		names := s.names(o.inputs())
+		result := fmt.Sprintf("%s after the other release has served %s, but %s with either release alone",
+			second.describe(), names[0], j.response(o.inOneRelease(UpgradeFirst), 1).describe())
+		f := failureOfDeploy(names[1], plan.WithDeploy, result)
+		if second.Outcome == Accepted {
+			f.Kind, f.Anomalies[0].Kind = results.NoSerialOrder, results.NoSerialOrder
+			table := results.ResponseTable + s.Actions[second.Action].Route
+			f.Anomalies[0].Differences = differencesOf(table, []string{outcomeColumn}, false)
+		}
+		return []Finding{f}
+	}
+	return nil
+}
+
+// inOneRelease returns an order as one release takes it. With 0 that is the one of the worlds without a deploy.
+func (o order) inOneRelease(when Upgrade) order {
+	o.script.Steps, o.script.Upgrade, o.script.Upgraded = routed(o.script.Steps, ""), when, 0
+	if when == 0 {
+		o.script.From = ""
+	}
+	return o
+}
+
+// workingInEitherRelease returns an order from which a reading differs only in later work that the two releases do
+// differently. Either may have taken that up.
+func (j *judge) workingInEitherRelease(got state.Changes, diff comparison) *order {
+	if j.effort == quick || !j.history.Scenario.IsRaceOfReleases() {
+		return nil
+	}
+	for _, o := range j.allowed {
+		if o.script.Key() != o.usual().script.Key() {
+			continue
+		}
+		inOld := j.reference(o.inOneRelease(UpgradeLast).script).Changes[j.stage]
+		inNew := j.reference(o.inOneRelease(UpgradeFirst).script).Changes[j.stage]
+		intended := j.amongLaterWork(o, j.model.DiffRows(inOld, inNew))
+		isBeyondBoth := exceedsBoth(j.model.DiffRows(got, inOld), j.model.DiffRows(got, inNew))
+		if apartFrom(diff(got, o), intended) == nil && !isBeyondBoth {
+			return &o
+		}
+	}
+	return nil
+}
+
+// exceedsBoth reports whether a reading has a number that is not between those of two references, or a copy of a row
+// that neither has. No way to share the work leads to that.
+func exceedsBoth(fromOld, fromNew []compare.Difference) bool {
+	for _, a := range fromOld {
+		for _, b := range fromNew {
+			if a.Got == nil || b.Got == nil || !meet(a, b) {
+				continue
+			}
+			if isInsert(a) && isInsert(b) && (a.Copy || b.Copy) {
+				return true
+			}
+			isOnOneSide := func(column string) bool {
+				if !slices.Contains(b.Columns, column) {
+					return false
+				}
+				one, other := change(a, column), change(b, column)
+				return one != nil && other != nil && one.Sign() == other.Sign()
+			}
+			if slices.Equal(a.Got.Raw, b.Got.Raw) && slices.ContainsFunc(a.Columns, isOnOneSide) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// amongLaterWork returns those of some differences that may be due to what follows the responses of an order.
+func (j *judge) amongLaterWork(o order, all []compare.Difference) []compare.Difference {
+	sc := *j.history.Scenario
+	if all == nil || Skipped(sc.Steps) > 0 { // nothing tells the work of a job apart
+		return all
+	}
+	sc.Rollout = &plan.Rollout{From: sc.Rollout.From}
+	var work []compare.Difference
+	for _, input := range o.inputs() {
+		sc.Steps = []Step{{Input: Input{input.Action, Main}}}
+		work = append(work, j.laterWork(&sc)...)
+	}
+	return slices.DeleteFunc(all, func(d compare.Difference) bool {
+		mayShowWork := work != nil && d.Table().Origin != state.Stored
+		return !mayShowWork && !touches(d, work)
+	})
+}
