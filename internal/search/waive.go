@@ -177,8 +177,8 @@ func (ts *Twins) causedByFaults(p pool.Pool, t pool.Task, values results.Values)
 	return nil
 }
 
-// schedulesToBlame returns in how many schedules in a row the known bug alone would hardly name a value, to judge by some
-// twins. It gets two chances in each, since a fault may have a write sent again.
+// schedulesToBlame returns in how many schedules in a row the known bug alone would hardly name a value, to judge by
+// some twins. It gets two chances in each, since a fault may have a write sent again.
 func (ts *Twins) schedulesToBlame(p pool.Pool, value uint32, twins int) float64 {
 	const negligible = 1e-4
 	sparing := 0.0

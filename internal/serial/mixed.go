@@ -21,7 +21,8 @@ func (s *Spec) mixedOutcomes(h History) []Finding {
 			continue
 		}
 		second := o.calls[1]
-		hasItsOutcome := func(o order) bool { return (j.response(o, 1).Outcome == Accepted) == (second.Outcome == Accepted) }
+		isAccepted := second.Outcome == Accepted
+		hasItsOutcome := func(o order) bool { return (j.response(o, 1).Outcome == Accepted) == isAccepted }
 		isUsual := func(when Upgrade) bool {
 			alone := o.inOneRelease(when)
 			return hasItsOutcome(alone) || j.response(alone, 0).Outcome != Accepted
@@ -33,7 +34,7 @@ func (s *Spec) mixedOutcomes(h History) []Finding {
 		result := fmt.Sprintf("%s after the other release has served %s, but %s with either release alone",
 			second.describe(), names[0], j.response(o.inOneRelease(UpgradeFirst), 1).describe())
 		f := failureOfDeploy(names[1], plan.WithDeploy, result)
-		if second.Outcome == Accepted {
+		if isAccepted {
 			f.Kind, f.Anomalies[0].Kind = results.NoSerialOrder, results.NoSerialOrder
 			table := results.ResponseTable + s.Actions[second.Action].Route
 			f.Anomalies[0].Differences = differencesOf(table, []string{outcomeColumn}, false)

@@ -20,13 +20,14 @@ func mayMeetOtherRelease(s *results.Scenario, f faults.RequestFault) bool {
 }
 
 // stallsOfReleases is stallsAgainst for a race during a deploy.
-func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *faults.Sweep) (list []faults.RequestFault) {
+func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *faults.Sweep) []faults.RequestFault {
 	hasConflict := race.Overlap == results.SameRows || first.Footprint.Conflicts(second.Footprint)
 	if !hasConflict && race.Overlap == results.Apart {
 		return nil
 	}
 	isNew := func(f faults.RequestFault) bool { return slices.Contains(race.Upgraded, f.Node) }
 	hasOnlyMigrated := race.Upgraded == nil // the old release may have lost a constraint, and now race with itself
+	var list []faults.RequestFault
 	for _, f := range stallsAgainst(first, second.Footprint) {
 		isUntried := false
 		for _, other := range second.OfRequest {

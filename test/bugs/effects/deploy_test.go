@@ -185,7 +185,8 @@ func TestReleaseThatOverlooksAnOrderOfTheOther(t *testing.T) {
 			return nil
 		}
 	}
-	for status, expect := range map[string]string{"placed": "", "open": `^no serial order: .* with either release alone`} {
+	const soldTwice = `^no serial order: .* with either release alone`
+	for status, expect := range map[string]string{"placed": "", "open": soldTwice} {
 		t.Run(status, func(t *testing.T) {
 			sim.Config{Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
 				db := new(database)
@@ -229,7 +230,8 @@ func TestLatestRequestChoosesItsRelease(t *testing.T) {
 			addresses[name], _ = client.Net().LookupHost(context.Background(), name)
 		}
 		expect := func(release string) {
-			if got, err := client.Net().LookupHost(context.Background(), "api"); !slices.Equal(got, addresses[release]) {
+			got, err := client.Net().LookupHost(context.Background(), "api")
+			if !slices.Equal(got, addresses[release]) {
 				w.Errorf("api is at %v (%v); want the %s release", got, err, release)
 			}
 		}
