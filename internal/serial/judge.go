@@ -187,9 +187,8 @@ func (j *judge) diff(got state.Changes, o order) []compare.Difference {
 
 // diffWithResponses also compares the responses to the accepted calls, apart from the final requests.
 func (j *judge) diffWithResponses(got state.Changes, o order) []compare.Difference {
-	r := j.reference(o.script)
-	seen, wanted := j.responsesIn(o)
-	return j.compare(j.withResponses(got, j.history.Began, seen), j.withResponses(r.Changes[j.stage], r.Began, wanted))
+	seen, _ := j.responsesIn(o)
+	return j.compare(j.withResponses(got, j.history.Began, seen), j.outcomeOf(o))
 }
 
 // responsesIn returns the calls of an order whose responses are compared: as the world has seen them, and as the
@@ -222,7 +221,7 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 	if o := j.sharing(got, diff); o != nil {
 		return o
 	}
-	if o := j.workingInEitherRelease(got, diff); o != nil {
+	if o := j.mixing(got, diff); o != nil {
 		return o
 	}
 	if o := j.fallingBack(got, diff); o != nil {

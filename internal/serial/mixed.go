@@ -53,9 +53,9 @@ func (o order) inOneRelease(when Upgrade) order {
 	return o
 }
 
-// workingInEitherRelease returns an order from which a reading differs only in later work that the two releases do
-// differently. Either may have taken that up.
-func (j *judge) workingInEitherRelease(got state.Changes, diff comparison) *order {
+// mixing returns an order from which a reading differs only in what the two releases do differently. Either may have
+// taken up some later work, and a proxy may have given it a request.
+func (j *judge) mixing(got state.Changes, diff comparison) *order {
 	if j.effort == quick || !j.history.Scenario.IsRaceOfReleases() {
 		return nil
 	}
@@ -63,15 +63,20 @@ func (j *judge) workingInEitherRelease(got state.Changes, diff comparison) *orde
 		if o.script.Key() != o.usual().script.Key() {
 			continue
 		}
-		inOld := j.reference(o.inOneRelease(UpgradeLast).script).Changes[j.stage]
-		inNew := j.reference(o.inOneRelease(UpgradeFirst).script).Changes[j.stage]
-		intended := j.amongLaterWork(o, j.model.DiffRows(inOld, inNew))
-		isBeyondBoth := exceedsBoth(j.model.DiffRows(got, inOld), j.model.DiffRows(got, inNew))
-		if apartFrom(diff(got, o), intended) == nil && !isBeyondBoth {
+		inOld, inNew := o.inOneRelease(UpgradeLast), o.inOneRelease(UpgradeFirst)
+		intended := j.model.DiffRows(j.outcomeOf(inOld), j.outcomeOf(inNew))
+		if apartFrom(diff(got, o), intended) == nil && !exceedsBoth(diff(got, inOld), diff(got, inNew)) {
 			return &o
 		}
 	}
 	return nil
+}
+
+// outcomeOf returns the data and the responses of an order's reference.
+func (j *judge) outcomeOf(o order) state.Changes {
+	r := j.reference(o.script)
+	_, responses := j.responsesIn(o)
+	return j.withResponses(r.Changes[j.stage], r.Began, responses)
 }
 
 // exceedsBoth reports whether a reading has a number that is not between those of two references, or a copy of a row
@@ -98,22 +103,4 @@ func exceedsBoth(fromOld, fromNew []compare.Difference) bool {
 		}
 	}
 	return false
-}
-
-// amongLaterWork returns those of some differences that may be due to what follows the responses of an order.
-func (j *judge) amongLaterWork(o order, all []compare.Difference) []compare.Difference {
-	sc := *j.history.Scenario
-	if all == nil || Skipped(sc.Steps) > 0 { // nothing tells the work of a job apart
-		return all
-	}
-	sc.Rollout = &plan.Rollout{From: sc.Rollout.From}
-	var work []compare.Difference
-	for _, input := range o.inputs() {
-		sc.Steps = []Step{{Input: Input{input.Action, Main}}}
-		work = append(work, j.laterWork(&sc)...)
-	}
-	return slices.DeleteFunc(all, func(d compare.Difference) bool {
-		mayShowWork := work != nil && d.Table().Origin != state.Stored
-		return !mayShowWork && !touches(d, work)
-	})
 }

@@ -96,7 +96,9 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 		return never
 	case f.Kind == faults.Hold && !f.Embedded: // the stalls at its calls cover most of these
 		return unlikely
-	case s.HasJob, s.Rollout != nil:
+	case s.Rollout != nil: // these are many, and must not use up the budget of the others
+		return slow
+	case s.HasJob:
 		return elsewhere
 	case s.Overlap == results.Apart && !f.Awaited:
 		return unlikely

@@ -31,8 +31,10 @@ func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *fa
 	for _, f := range stallsAgainst(first, second.Footprint) {
 		isUntried := false
 		for _, other := range second.OfRequest {
-			meeting := fmt.Sprint(race.Steps, f.Key, isNew(f), other.Line, isNew(other))
-			if (isNew(f) != isNew(other) || hasOnlyMigrated) && !r.tried[meeting] {
+			// A proxy has given both baselines the same replica, but will give the second request the next one.
+			isBalanced := race.Rollout.Server != "" && other.Node == f.Node && other.Awaited && other.Replicated
+			meeting := fmt.Sprint(race.Steps, f.Key, isNew(f), other.Line, hasOnlyMigrated)
+			if (isNew(f) != isNew(other) || isBalanced || hasOnlyMigrated) && !r.tried[meeting] {
 				r.tried[meeting], isUntried = true, true
 			}
 		}

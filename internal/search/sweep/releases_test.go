@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/faults"
 	"github.com/terrella-go/terrella/internal/world/footprint"
@@ -32,15 +33,16 @@ func TestStallsThatLetTheOtherReleaseIn(t *testing.T) {
 		{"no common table", []string{"api"}, both, surveyOf("users", "api", "worker"), nil},
 		{"only the schema is new", nil, api, api, []string{"api"}},
 	} {
-		plan, race := newRequestPlan(0, nil), &results.Scenario{Upgraded: test.upgraded, Overlap: results.Apart}
+		requests, race := newRequestPlan(0, nil), &results.Scenario{Upgraded: test.upgraded, Overlap: results.Apart}
+		race.Rollout = new(plan.Rollout)
 		var got []string
-		for _, f := range plan.stallsOfReleases(race, test.first, test.second) {
+		for _, f := range requests.stallsOfReleases(race, test.first, test.second) {
 			got = append(got, f.Node)
 		}
 		if !slices.Equal(got, test.want) {
 			t.Errorf("%s: the stalls are at %q; want %q", test.name, got, test.want)
 		}
-		if again := plan.stallsOfReleases(race, test.first, test.second); again != nil {
+		if again := requests.stallsOfReleases(race, test.first, test.second); again != nil {
 			t.Errorf("%s: another stage with the same programs gets %d stalls", test.name, len(again))
 		}
 	}

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"flag"
+	"fmt"
 	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -241,5 +245,43 @@ func TestLatestRequestChoosesItsRelease(t *testing.T) {
 		expect("old")
 		end()
 		expect("new")
+	})
+}
+
+// Behind a proxy, a race may meet other releases than its references do.
+func TestIntendedDifferenceBehindAProxy(t *testing.T) {
+	long(t)
+	onlyDeploy(t)
+	sim.Test(t, func(w *sim.World) {
+		db := new(database)
+		boot := func(status string) func(context.Context, *sim.Node) error {
+			return func(ctx context.Context, _ *sim.Node) error {
+				go shop{
+					order: func(_ *database, key string) error {
+						return db.do(func(d *data) { d.place(key).Status = status })
+					},
+					status: func(*database, string) string { return status },
+				}.serve(db)
+				<-ctx.Done()
+				return nil
+			}
+		}
+		w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
+		w.Node("proxy", func(context.Context, *sim.Node) error {
+			var busy atomic.Int32
+			return http.ListenAndServe(":80", http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+				idle := &url.URL{Scheme: "http", Host: fmt.Sprint("api-", min(busy.Add(1), 2))}
+				defer busy.Add(-1)
+				httputil.NewSingleHostReverseProxy(idle).ServeHTTP(rw, r)
+			}))
+		})
+		replicas := []*sim.Node{w.Node("api-1", boot("placed")), w.Node("api-2", boot("placed"))}
+		w.Version("next", boot("open"))
+		servers := []string{"proxy", "proxy"}
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: servers, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{
+				Requests: []string{"POST /orders/$value"}, State: db.state,
+				Storm: sim.Storm{Nodes: replicas, Versions: []string{"next"}},
+			})
 	})
 }
