@@ -18,9 +18,10 @@ import (
 type Upgrade int
 
 const (
-	UpgradeFirst  Upgrade = 1 + iota // before its steps
-	UpgradeLast                      // when the work of its steps is done
-	UpgradeMidway                    // some nodes before its steps, and the others afterwards
+	NoUpgrade     Upgrade = iota // as in the worlds without a deploy
+	UpgradeFirst                 // before its steps
+	UpgradeLast                  // when the work of its steps is done
+	UpgradeMidway                // some nodes before its steps, and the others afterwards
 )
 
 // resolveRollout finds out which releases may have served the request of a scenario.

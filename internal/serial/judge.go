@@ -121,7 +121,7 @@ func (j *judge) isIdempotent(o order) bool {
 	if j.Actions[o.calls[0].Action].Idempotent {
 		return true
 	}
-	return j.history.Scenario.IsRaceOfReleases() && !j.repeatsEffect(o.inOneRelease(0))
+	return j.history.Scenario.IsRaceOfReleases() && !j.repeatsEffect(o.inOneRelease(NoUpgrade))
 }
 
 // repeatsEffect reports whether an order that sends one input twice has an effect twice.
@@ -188,7 +188,14 @@ func (j *judge) diff(got state.Changes, o order) []compare.Difference {
 // diffWithResponses also compares the responses to the accepted calls, apart from the final requests.
 func (j *judge) diffWithResponses(got state.Changes, o order) []compare.Difference {
 	seen, _ := j.responsesIn(o)
-	return j.compare(j.withResponses(got, j.history.Began, seen), j.outcomeOf(o))
+	return j.compare(j.withResponses(got, j.history.Began, seen), j.resultOf(o))
+}
+
+// resultOf returns the data and the responses of an order's reference.
+func (j *judge) resultOf(o order) state.Changes {
+	r := j.reference(o.script)
+	_, responses := j.responsesIn(o)
+	return j.withResponses(r.Changes[j.stage], r.Began, responses)
 }
 
 // responsesIn returns the calls of an order whose responses are compared: as the world has seen them, and as the
@@ -221,7 +228,7 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 	if o := j.sharing(got, diff); o != nil {
 		return o
 	}
-	if o := j.mixing(got, diff); o != nil {
+	if o := j.differingByRelease(got, diff); o != nil {
 		return o
 	}
 	if o := j.fallingBack(got, diff); o != nil {

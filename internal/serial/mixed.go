@@ -12,9 +12,9 @@ import (
 
 // The references of a race of releases have both. This file compares them with those that have only one.
 
-// mixedOutcomes returns a finding if the second of two requests gets an outcome that neither release gives it alone.
-// That needs no overlap: the old release may overlook a booking that the new one has stored elsewhere.
-func (s *Spec) mixedOutcomes(h History) []Finding {
+// outcomesOfNeither returns a finding if the second of two requests gets an outcome that neither release gives it
+// alone. That needs no overlap: the old release may overlook a booking that the new one has stored elsewhere.
+func (s *Spec) outcomesOfNeither(h History) []Finding {
 	j := s.newJudge(h, h.Readings[len(h.Readings)-1].Stage, quick)
 	for _, o := range j.allowed {
 		if len(o.inputs()) != 2 || j.response(o, 0).Outcome != Accepted {
@@ -27,7 +27,7 @@ func (s *Spec) mixedOutcomes(h History) []Finding {
 			alone := o.inOneRelease(when)
 			return hasItsOutcome(alone) || j.response(alone, 0).Outcome != Accepted
 		}
-		if !hasItsOutcome(o) || isUsual(0) || isUsual(UpgradeLast) || isUsual(UpgradeFirst) {
+		if !hasItsOutcome(o) || isUsual(NoUpgrade) || isUsual(UpgradeLast) || isUsual(UpgradeFirst) {
 			continue
 		}
 		names := s.names(o.inputs())
@@ -44,18 +44,18 @@ func (s *Spec) mixedOutcomes(h History) []Finding {
 	return nil
 }
 
-// inOneRelease returns an order as one release takes it. With 0 that is the one of the worlds without a deploy.
+// inOneRelease returns an order as one release takes it.
 func (o order) inOneRelease(when Upgrade) order {
 	o.script.Steps, o.script.Upgrade, o.script.Upgraded = routed(o.script.Steps, ""), when, 0
-	if when == 0 {
+	if when == NoUpgrade {
 		o.script.From = ""
 	}
 	return o
 }
 
-// mixing returns an order from which a reading differs only in what the two releases do differently. Either may have
-// taken up some later work, and a proxy may have given it a request.
-func (j *judge) mixing(got state.Changes, diff comparison) *order {
+// differingByRelease returns an order from which a reading differs only in what the two releases do differently.
+// Either may have taken up some later work, and a proxy may have given it a request.
+func (j *judge) differingByRelease(got state.Changes, diff comparison) *order {
 	if j.effort == quick || !j.history.Scenario.IsRaceOfReleases() {
 		return nil
 	}
@@ -64,19 +64,12 @@ func (j *judge) mixing(got state.Changes, diff comparison) *order {
 			continue
 		}
 		inOld, inNew := o.inOneRelease(UpgradeLast), o.inOneRelease(UpgradeFirst)
-		intended := j.model.DiffRows(j.outcomeOf(inOld), j.outcomeOf(inNew))
+		intended := j.model.DiffRows(j.resultOf(inOld), j.resultOf(inNew))
 		if apartFrom(diff(got, o), intended) == nil && !exceedsBoth(diff(got, inOld), diff(got, inNew)) {
 			return &o
 		}
 	}
 	return nil
-}
-
-// outcomeOf returns the data and the responses of an order's reference.
-func (j *judge) outcomeOf(o order) state.Changes {
-	r := j.reference(o.script)
-	_, responses := j.responsesIn(o)
-	return j.withResponses(r.Changes[j.stage], r.Began, responses)
 }
 
 // exceedsBoth reports whether a reading has a number that is not between those of two references, or a copy of a row

@@ -49,7 +49,7 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 		}
 		v.Findings = append(v.Findings, s.deadlocks(h)...)
 		if h.Scenario.IsRaceOfReleases() {
-			v.Findings = append(s.withoutOldRaces(h, v.Findings), s.mixedOutcomes(h)...)
+			v.Findings = append(s.withoutOldRaces(h, v.Findings), s.outcomesOfNeither(h)...)
 		} else {
 			v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings, s.deployFindings(h))
 			s.addFacts(h, &v)

@@ -121,7 +121,7 @@ func (r *Rollout) With() string {
 func (r *Rollout) Stage() (text string) {
 	switch {
 	case r.Racing:
-		text = "while both releases ran, after the upgrade of " + source.Count(r.Upgraded, "node")
+		text = "during the deploy, after the upgrade of " + source.Count(r.Upgraded, "node")
 		if r.Server != "" {
 			text += fmt.Sprintf(", beginning with the %s release", r.Server)
 		}

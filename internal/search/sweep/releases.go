@@ -25,21 +25,10 @@ func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *fa
 	if !hasConflict && race.Overlap == results.Apart {
 		return nil
 	}
-	isNew := func(f faults.RequestFault) bool { return slices.Contains(race.Upgraded, f.Node) }
-	hasOnlyMigrated := race.Upgraded == nil // the old release may have lost a constraint, and now race with itself
 	var list []faults.RequestFault
-	for _, f := range stallsAgainst(first, second.Footprint) {
-		isUntried := false
-		for _, other := range second.OfRequest {
-			// A proxy has given both baselines the same replica, but will give the second request the next one.
-			isBalanced := race.Rollout.Server != "" && other.Node == f.Node && other.Awaited && other.Replicated
-			meeting := fmt.Sprint(race.Steps, f.Key, isNew(f), other.Line, hasOnlyMigrated)
-			if (isNew(f) != isNew(other) || isBalanced || hasOnlyMigrated) && !r.tried[meeting] {
-				r.tried[meeting], isUntried = true, true
-			}
-		}
-		if isUntried {
-			list = append(list, f)
+	for _, stall := range stallsAgainst(first, second.Footprint) {
+		if r.noteMeetings(race, stall, second.OfRequest) {
+			list = append(list, stall)
 		}
 	}
 	if !hasConflict { // the releases may keep the same thing in two places, which any one world shows
@@ -49,3 +38,36 @@ func (r *requestPlan) stallsOfReleases(race *results.Scenario, first, second *fa
 	}
 	return list
 }
+
+// noteMeetings notes the calls that a stall lets in, and reports whether it meets any of them for the first time.
+func (r *requestPlan) noteMeetings(
+	race *results.Scenario, stall faults.RequestFault, calls []faults.RequestFault,
+) bool {
+	isFirst := false
+	for _, call := range calls {
+		meeting := fmt.Sprint(race.Steps, stall.Key, isOfNewRelease(race, stall), call.Line, hasOnlyMigrated(race))
+		if meetOnlyInDeploy(race, stall, call) && !r.tried[meeting] {
+			r.tried[meeting], isFirst = true, true
+		}
+	}
+	return isFirst
+}
+
+// meetOnlyInDeploy reports whether two calls may do to each other what they can't in the worlds of one release.
+func meetOnlyInDeploy(race *results.Scenario, stall, call faults.RequestFault) bool {
+	if hasOnlyMigrated(race) { // the old release may have lost a constraint, and now race with itself
+		return true
+	}
+	if race.Rollout.Server != "" && call.Node == stall.Node {
+		// A proxy has given both baselines the same replica, but will give the second request the next one.
+		return call.Awaited && call.Replicated
+	}
+	return isOfNewRelease(race, stall) != isOfNewRelease(race, call)
+}
+
+func isOfNewRelease(race *results.Scenario, f faults.RequestFault) bool {
+	return slices.Contains(race.Upgraded, f.Node)
+}
+
+// hasOnlyMigrated reports whether all nodes that have been upgraded are jobs.
+func hasOnlyMigrated(race *results.Scenario) bool { return race.Upgraded == nil }

@@ -230,9 +230,6 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 		}
 		in := r.injection(s, r.demote(rank, s.Code+f.Key))
 		in.aim(f, 1)
-		if s.Rollout != nil { // see afterBaseline
-			in.sites, in.line = nil, ""
-		}
 		if s.Purpose == results.Race {
 			in.fault.For = min(in.fault.For, results.OvertakingTime(s.Settle, f.Awaited))
 		}
@@ -249,9 +246,11 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 
 // aim gives an injection its fault, which is the depth-th of its world.
 func (in *injection) aim(f faults.RequestFault, depth int) {
-	in.fault, in.key, in.line, in.depth = f.SweptFault, f.Key, f.Line, depth
+	in.fault, in.key, in.depth = f.SweptFault, f.Key, depth
 	in.isAtWrite, in.hasSequel = f.Writes, f.HasSequel
-	in.sites = []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
+	if in.scenario.Rollout == nil { // the old release's code is not what the test covers
+		in.line, in.sites = f.Line, []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
+	}
 }
 
 // secondFaults returns the worlds with a further fault at the writes that only the fault of an outcome has led to.

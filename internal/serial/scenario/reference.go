@@ -38,7 +38,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	ref.SetupError = setupError
 	ref.Began = r.stored.Began()
 	time.Sleep(lead + time.Duration(script.Delay())*phase)
-	if script.Upgrade != 0 {
+	if script.Upgrade != serial.NoUpgrade {
 		f.beginDeploy()
 	}
 	switch script.Upgrade {
@@ -50,7 +50,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	if script.Ending == serial.Immediate {
 		ref.Responses = []serial.Response{f.send(0, script.Steps[0].Input, nil)}
 		var results state.Changes
-		if script.Upgrade != 0 {
+		if script.Upgrade != serial.NoUpgrade {
 			results = f.readResults()
 		}
 		stored, _ := f.readChanges() // without them, nothing is excused
@@ -87,7 +87,7 @@ func (r *run) follow(script *serial.Script, setupError string) *serial.Reference
 	began := r.world.Elapsed()
 	ref.Changes[serial.AfterSteps] = f.readFirst()
 	ref.WorkSites = writes().Sites
-	if script.Upgrade != 0 {
+	if script.Upgrade != serial.NoUpgrade {
 		ref.Lagging, _ = f.stores.Lagging() // the reading has just shown that they can be asked
 	}
 	switch script.Ending {
@@ -203,7 +203,8 @@ func (f *follower) explore() {
 func (f *follower) isTrial() bool {
 	isRequest := func(step serial.Step) bool { return !step.IsSkip() }
 	hasSecond := len(f.script.Steps) > 0 && slices.ContainsFunc(f.script.Steps[1:], isRequest)
-	return f.script.Ending == serial.Extended && f.script.Twin == serial.Twin{} && !hasSecond && f.script.Upgrade == 0
+	isPlain := f.script.Twin == serial.Twin{} && f.script.Upgrade == serial.NoUpgrade
+	return isPlain && f.script.Ending == serial.Extended && !hasSecond
 }
 
 // watchWrites is like that of the world if the script is a trial. Otherwise it notes nothing.
