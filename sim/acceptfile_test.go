@@ -62,7 +62,7 @@ func TestAcceptingOneBugDoesNotHideAnother(t *testing.T) {
 	}
 	rounds := 90
 	if testing.Short() {
-		rounds = 4
+		rounds = 2
 	}
 	for seed := range rounds {
 		o := offices.Example(seed)

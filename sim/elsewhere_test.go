@@ -61,6 +61,9 @@ func TestWorkersGiveNodesTheVariablesThatTheTestSets(t *testing.T) {
 }
 
 func TestWorldIsRepeatedInANewProcess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it searches for the cause of three differences")
+	}
 	const differs = "gives another world in a new process"
 	out, ok := runElsewhere(t, "TestReadsItsRealProcess")
 	wantAll(t, out, "is not deterministic", differs, "this process: ", "the new one:  ", "my id is", "is at elsewhere_test.go:")

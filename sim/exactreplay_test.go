@@ -276,6 +276,9 @@ func TestFilesThatAreOtherRunsAreTold(t *testing.T) {
 }
 
 func TestFailureThatDiffersFromItsReplayIsSaved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it explains and replays two failures")
+	}
 	for _, work := range []string{"0", "100ms"} {
 		dir := t.TempDir()
 		out, _ := replayPlanted(t, []string{"CHANGED=first run"},

@@ -38,6 +38,9 @@ func TestNumberOfWorldsIsKept(t *testing.T) {
 }
 
 func TestTableThatIsOnlyReadGetsMoreWorlds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs hundreds of worlds")
+	}
 	out, code := replayPlanted(t, nil, "-test.v", "-test.short=false", "-test.run=^TestReadsItsTable$")
 	if code != 0 || !regexp.MustCompile(`TestReadsItsTable: \d{3,} seeds`).MatchString(out) {
 		t.Errorf("exit code %d; want 0, and hundreds of seeds in\n%s", code, out)

@@ -157,7 +157,7 @@ func channelsOnly(w *sim.World) {
 func TestObservingChangesNoWorld(t *testing.T) {
 	runs := 12
 	if testing.Short() {
-		runs = 2
+		runs = 1
 	}
 	hashes := func(o *pool.Outcome) string {
 		return fmt.Sprintf("%d steps, schedule %#x, events %#x", o.Steps, o.Schedule, o.Events)

@@ -189,6 +189,9 @@ func TestTransactionNumbersOfPostgresVary(t *testing.T) {
 
 // A store that leaves out the untouched rows of large tables has to show the same changes as one that reads them all.
 func TestLargeTablesOfPostgres(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it fills and reads large tables")
+	}
 	needPostgres(t)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 		whole, tracked := services.Postgres(w, "whole"), services.Postgres(w, "tracked")

@@ -56,6 +56,7 @@ func TestRaceWithinOneRequest(t *testing.T) {
 }
 
 func TestValuesThatVaryWithoutARace(t *testing.T) {
+	long(t)
 	for name, text := range map[string]func(time.Duration) string{
 		"a duration":    time.Duration.String,
 		"a short code":  func(time.Duration) string { return rand.Text()[:3] },
@@ -237,6 +238,7 @@ func serveAs(w *sim.World, name string, h http.Handler) {
 
 // The orders go to a fake, which is read. Only the further write decides the verdict.
 func TestWhichFurtherWritesAreUnchecked(t *testing.T) {
+	long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}

@@ -26,6 +26,7 @@ func TestWorkThatIsTwoHoursLate(t *testing.T) {
 }
 
 func TestBatches(t *testing.T) {
+	long(t)
 	shop{every: 30 * time.Second, work: func(db *database) {
 		db.do(func(d *data) {
 			batch := rand.Text()
@@ -38,6 +39,7 @@ func TestBatches(t *testing.T) {
 }
 
 func TestSoftDeletes(t *testing.T) {
+	long(t)
 	shop{requests: []string{"order = POST /orders/$value", "DELETE /orders/${order.key}", "GET /stock"}}.test(t, "")
 }
 

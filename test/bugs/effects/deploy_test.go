@@ -99,6 +99,7 @@ func TestNewWorkerThatFinishesNothing(t *testing.T) {
 
 // The shipment has the batch or not, depending on which release has made it.
 func TestIntendedDifferenceBetweenReleases(t *testing.T) {
+	long(t)
 	testDeploy(t, release{writes: "open", ships: []string{"open", "placed"}, batch: "daily"}, time.Second, "")
 }
 

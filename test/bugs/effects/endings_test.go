@@ -99,6 +99,7 @@ func TestBugsThatOnlyTheEndingShows(t *testing.T) {
 
 // A slow order puts the old price into the cache after a new price has cleared it. Only a later order shows that.
 func TestStaleCacheOfTheRequestThatIsListedLast(t *testing.T) {
+	long(t)
 	sim.Config{Planted: true, Expect: "no serial order"}.Test(t, func(w *sim.World) {
 		db := &database{data: data{Audit: []string{"first price"}}}
 		w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()

@@ -100,7 +100,7 @@ var besideKnown = map[string]struct {
 	"response": {
 		inSteps(passOn, audit), inSteps(func(error) error { return nil }, audit), 1,
 		`partial effect: POST /orders/\$value → accepted\s+rows missing from audit\n`,
-		resets, false,
+		resets, true,
 	},
 	"kind": {
 		inSteps(passOn, audit), inSteps(passOn, func(db *database, key string) error {
@@ -118,7 +118,7 @@ var besideKnown = map[string]struct {
 		racing(false), racing(true), 1,
 		`no serial order: POST /orders/\$value racing with POST /orders/\$value → accepted\s+` +
 			`wrong values in State.counted\n`,
-		[]string{"stall"}, false,
+		[]string{"stall"}, true,
 	},
 	"duplicate": {
 		repeating(audit), repeating(audit, notify), 1,
@@ -128,7 +128,7 @@ var besideKnown = map[string]struct {
 	"panic": {
 		panicking(func() { _ = new(data).Orders[0] }), panicking(func() { _ = new(order).Deleted.Unix() }), 1,
 		`panic: POST /orders/\$value\s+panic in .* nil pointer dereference\n`,
-		resets, false,
+		resets, true,
 	},
 }
 

@@ -84,6 +84,7 @@ func retrying(attempt func(value string, number, previous int) int) func(string)
 var ownHandler = []services.Option{services.Handler(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))}
 
 func TestTokenAndChargeWithOneKey(t *testing.T) {
+	long(t)
 	relay{handle: retrying(func(value string, _, _ int) int {
 		status := postToAPI("http://pay.example/token", "", `{"grant_type": "client_credentials"}`)
 		if status != http.StatusOK {
@@ -175,6 +176,7 @@ func TestWriteThatLooksLikeARead(t *testing.T) {
 // Each handler sends two PUT requests to one URL. It tries the second until that succeeds, and the first only if it is
 // careful.
 func TestTwoPUTsForOneURL(t *testing.T) {
+	long(t)
 	const contact, state = `{"contacts": [{"email": "%s@%s.example"}]}`, `{"state": "%s", "by": "%s"}`
 	for _, c := range []struct {
 		name, path, body string
@@ -251,6 +253,7 @@ func TestSkippedPlan(t *testing.T) {
 }
 
 func TestReportNamesTheDeclarationOfAPUT(t *testing.T) {
+	long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}

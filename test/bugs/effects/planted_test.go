@@ -52,6 +52,7 @@ func TestDuplicateThatComesLate(t *testing.T) {
 }
 
 func TestLeaseThatNeverEnds(t *testing.T) {
+	long(t)
 	s := shop{work: leasing(forEver, ship)}
 	s.test(t, `^partial effect: orders.status is placed .*, but shipped in any serial order`)
 	s.accept = "partial effect"

@@ -79,6 +79,7 @@ func cancelling(note func(*order), taken func(*order) int) replica {
 
 // The new release notes the amount in another column. The old one finds it only if it is in both.
 func TestSumThatTheOldReleaseGetsWrong(t *testing.T) {
+	long(t)
 	old := cancelling(func(o *order) { o.Attempts = 2 }, func(o *order) int { return o.Attempts })
 	fromEither := func(o *order) int { return cmp.Or(int(o.Due), o.Attempts) }
 	requests := []string{"order = POST /orders/$value", "DELETE /orders/${order.key}"}
@@ -114,6 +115,7 @@ func listing(mark int64, isListed func(*order) bool) replica {
 
 // The work for a marked order waits for the end of the deploy. That excuses only a list that needs this work.
 func TestListThatLacksAnOrderWhileBothReleasesRun(t *testing.T) {
+	long(t)
 	requests := []string{"POST /orders/$value", "GET /orders"}
 	isUnmarked, isAny := func(o *order) bool { return o.Due == 0 }, func(*order) bool { return true }
 	const expect = `^stale read: GET /orders lacks "value-1" while both releases run`

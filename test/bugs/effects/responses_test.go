@@ -30,6 +30,7 @@ func TestTwoSuccessesForOneEffect(t *testing.T) {
 
 // Each of two concurrent requests may see the commit of the other. A request that is alone has no such excuse.
 func TestResponseThatHasSeenAnotherCommit(t *testing.T) {
+	long(t)
 	s := shop{status: func(db *database, _ string) (status string) {
 		db.retry(func(d *data) { status = time.Duration(d.Stock).String() })
 		return status
@@ -58,6 +59,7 @@ func TestErrorWithAStatusOfSuccess(t *testing.T) {
 
 // The order is refused within a minute after another. A fault delays the final request for longer than that.
 func TestCooldownThatEndsDuringAFault(t *testing.T) {
+	long(t)
 	coolingDown := func(d *data) bool {
 		return len(d.Orders) > 0 && time.Since(d.Orders[len(d.Orders)-1].Placed) < 40*time.Second
 	}
@@ -86,6 +88,7 @@ func TestCooldownThatEndsDuringAFault(t *testing.T) {
 }
 
 func TestRequestThatARetryCompletes(t *testing.T) {
+	long(t)
 	chargeAndPlace := func(hidesErrors bool) shop {
 		return shop{order: func(db *database, key string) error {
 			if err := charge(key); err != nil && !hidesErrors {
@@ -120,6 +123,7 @@ func TestRequestThatNeedsAnEarlierOne(t *testing.T) {
 }
 
 func TestDeclaredActions(t *testing.T) {
+	long(t)
 	event := func(status string) workload.Action[*workload.HTTP] {
 		return workload.Action[*workload.HTTP]{Request: "POST /orders/" + status, Commutes: true}
 	}

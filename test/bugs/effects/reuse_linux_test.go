@@ -138,6 +138,7 @@ func TestInterruptedUpdateContinues(t *testing.T) {
 }
 
 func TestLaterRunReusesWorlds(t *testing.T) {
+	long(t)
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	u := newUpdate(t)
 	check := func(variable string, wantsPass, wantsReuse bool, flags ...string) {

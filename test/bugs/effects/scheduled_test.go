@@ -36,6 +36,7 @@ func shipWhenOld(age time.Duration, atomic bool) func(*database) {
 }
 
 func TestJobThatRunsEachNight(t *testing.T) {
+	long(t)
 	shop{every: 24 * time.Hour, work: shipWhenOld(0, true)}.test(t, "")
 	shop{every: 24 * time.Hour, work: shipWhenOld(0, false)}.test(t, `^partial effect: shipments lacks a row`)
 }
@@ -100,6 +101,7 @@ func TestJobThatOverwritesARequest(t *testing.T) {
 }
 
 func TestCursorThatSkipsPartOfABatch(t *testing.T) {
+	long(t)
 	batches := func(skips bool) shop {
 		return shop{every: 5 * time.Second, work: func(db *database) {
 			var from, to int
@@ -178,6 +180,7 @@ func cleaning(kept time.Duration, atomic bool) shop {
 }
 
 func TestCleanupIsNoRepair(t *testing.T) {
+	long(t)
 	for _, kept := range []time.Duration{4 * time.Minute, time.Hour} {
 		cleaning(kept, true).test(t, "")
 		cleaning(kept, false).test(t, `^partial effect: orders.status is placed`)
@@ -215,6 +218,7 @@ func TestJobThatMakesUpForItsLastRun(t *testing.T) {
 
 // Unless it is careful, a job leaves a lock behind once an order is an hour old. No fault is needed for that.
 func TestJobThatBlocksAllRequests(t *testing.T) {
+	long(t)
 	blocking := func(careful bool) shop {
 		return shop{every: 20 * time.Minute, ignore: []string{"audit"}, storm: sim.Storm{Kinds: []string{"stall"}},
 			work: func(db *database) {

@@ -25,7 +25,7 @@ var quick = flag.Bool("quick", false, "skip the long tests, but unlike -short le
 
 func long(t *testing.T) {
 	if *quick {
-		t.Skip("long: it runs several whole sweeps")
+		t.Skip("long: its sweeps take several seconds")
 	}
 }
 

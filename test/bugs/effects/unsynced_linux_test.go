@@ -47,6 +47,7 @@ func ticketOffice(issue func(name string) error) func(*sim.World) {
 }
 
 func TestEntryThatIsNotSynced(t *testing.T) {
+	long(t)
 	for name, create := range map[string]func(string) error{
 		"an empty file": func(name string) error { return os.WriteFile(name, nil, 0o644) },
 		"a file":        func(name string) error { return os.WriteFile(name, []byte("paid"), 0o644) },
