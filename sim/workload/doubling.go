@@ -24,7 +24,8 @@ const (
 // checkDoublingEnds notes a violation if new jobs keep getting more results than earlier ones. It does nothing in a
 // world whose jobs all have the same number of results, since that may be the system's design.
 func (j *working[C]) checkDoublingEnds() {
-	r, earlier := j.r, j.accepted()
+	r := j.r
+	_, earlier := partition(j.accepted(), j.isDone) // the others are known failures
 	if len(j.surplus(earlier, earlier)) == 0 {
 		return
 	}

@@ -49,12 +49,14 @@ type working[C any] struct {
 	r       *run[C]
 	h       checker.History[call, names]
 	results map[string]int // by job, as last read
+	// known has the jobs whose failures the test accepts, so that nothing waits for them again.
+	known map[string]bool
 }
 
 func (l Jobs[C]) begin(r *run[C]) ending[C] {
 	r.need(l.Submit != nil && l.Results != nil && l.Redelivery >= 0, "Jobs", "Submit, Results and no negative Redelivery")
 	l.Redelivery = cmp.Or(l.Redelivery, 5*time.Minute)
-	j := &working[C]{Jobs: l, r: r}
+	j := &working[C]{Jobs: l, r: r, known: make(map[string]bool)}
 	anyKind := r.mix("jobs", "submit")
 	r.start(func(c *client[C]) func() {
 		return func() {
@@ -72,7 +74,8 @@ func (l Jobs[C]) begin(r *run[C]) ending[C] {
 				j.judge()
 			}
 		}
-		control.OfWorld(r.w).NoteProgress(len(j.accepted()), len(j.accepted())-len(j.missing()))
+		undone := slices.DeleteFunc(j.accepted(), j.isDone)
+		control.OfWorld(r.w).NoteProgress(len(j.accepted()), len(j.accepted())-len(undone))
 	}
 	return ending[C]{inspect: inspect, resume: resume}
 }
@@ -156,39 +159,60 @@ func (j *working[C]) accepted() []submission {
 	return j.submissions(func(op submission) bool { return op.Outcome == checker.OutcomeOK })
 }
 
+func (j *working[C]) isDone(op submission) bool { return j.results[op.In.value] > 0 }
+
 func (j *working[C]) missing() []submission {
-	return slices.DeleteFunc(j.accepted(), func(op submission) bool { return j.results[op.In.value] > 0 })
+	return slices.DeleteFunc(j.accepted(), func(op submission) bool { return j.isDone(op) || j.known[op.In.value] })
 }
 
 func (j *working[C]) doubled() []submission {
-	return j.submissions(func(op submission) bool { return j.ExactlyOnce && j.results[op.In.value] > 1 })
+	if !j.ExactlyOnce {
+		return nil
+	}
+	return j.submissions(func(op submission) bool { return j.results[op.In.value] > 1 && !j.known[op.In.value] })
 }
 
-// judge judges the results that were read last, and reports whether they are right.
+// judge judges the results that were read last, and reports whether they have no failures but known ones.
 func (j *working[C]) judge() bool {
 	f := j.r.verdict.of(&j.h)
-	refused := func(op submission) bool { return op.Outcome == checker.OutcomeFailed && j.results[op.In.value] > 0 }
-	if phantoms := j.submissions(refused); phantoms != nil {
-		f.add(phantomValue, nil, "%s has a result, but its submission had failed: %s",
-			wrongValue(phantoms[0].In.value), phantoms[0].Err)
+	refused := func(op submission) bool { return op.Outcome == checker.OutcomeFailed && j.isDone(op) }
+	for _, op := range j.submissions(refused) {
+		f.add(phantomValue, nil, "%s has a result, but its submission had failed: %s", wrongValue(op.In.value), op.Err)
 	}
 	if doubled := j.doubled(); doubled != nil {
-		job := doubled[0].In.value
-		f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times",
-			doubledValue(job), when(doubled[0].Call), j.results[job])
-	} else if missing := j.missing(); len(missing) > 0 {
+		for _, op := range doubled {
+			f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times",
+				doubledValue(op.In.value), when(op.Call), j.results[op.In.value])
+		}
+		return j.goesPast(doubled) && j.await() && j.judge() // the last wait has ended at the first of them
+	}
+	missing := j.missing()
+	if len(missing) > 0 {
 		j.explain(f, missing)
 	}
-	return len(f.list) == 0
+	return j.goesPast(missing)
+}
+
+// goesPast reports the violations so far, which are about some jobs, and whether the test knows them all.
+func (j *working[C]) goesPast(jobs []submission) bool {
+	if j.r.hasFailed() {
+		return false
+	}
+	for _, op := range jobs {
+		j.known[op.In.value] = true
+	}
+	return true
 }
 
 // explain tells lost jobs from stuck ones. Its last resort is a new job, which comes only now because it may wake a
 // worker up.
 func (j *working[C]) explain(f *findings, missing []submission) {
 	r, accepted := j.r, len(j.accepted())
-	tell := func(property string, op submission, fate string) {
-		f.add(property, nil, "%s was accepted at %v, but %s (unfinished jobs: %d of %d)",
-			lostValue(op.In.value), when(op.Return), fate, len(missing), accepted)
+	tell := func(property string, jobs []submission, fate string) {
+		for _, op := range jobs {
+			f.add(property, nil, "%s was accepted at %v, but %s (unfinished jobs: %d of %d)",
+				lostValue(op.In.value), when(op.Return), fate, len(missing), accepted)
+		}
 	}
 	var pending []string
 	if j.Pending != nil {
@@ -205,50 +229,69 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 			return
 		}
 	}
-	i := slices.IndexFunc(missing, func(op submission) bool { return !slices.Contains(pending, op.In.value) })
-	if i < 0 {
-		tell(stuckJob, missing[0], cmp.Or(j.behindHalfOpen(missing[0].In.value),
-			"is still pending after the faults ended"))
+	isPending := func(op submission) bool { return slices.Contains(pending, op.In.value) }
+	gone, waiting := partition(missing, isPending)
+	if gone == nil {
+		tell(stuckJob, waiting, cmp.Or(j.behindHalfOpen(waiting), stillPending))
 		return
 	}
+	defer tell(stuckJob, waiting, stillPending)
 	if j.Pending == nil && control.OfWorld(r.w).Hangs(j.hasty(j.Redelivery)) {
-		tell(stuckJob, missing[i], "still has no result after the faults ended, and a goroutine of the system hangs")
+		tell(stuckJob, gone, "still has no result after the faults ended, and a goroutine of the system hangs")
 		return
 	}
 	if !r.insist(kindOfCall("submit", &j.h), j.submit) {
 		return
 	}
 	all := j.accepted()
-	job, newest := missing[i].In.value, all[len(all)-1].In.value
+	newest := all[len(all)-1].In.value
 	if !j.watch(func() time.Duration { return j.hasty(r.Recovery) }, func() bool { return j.results[newest] > 0 }) {
 		return
 	}
-	switch {
-	case len(j.missing()) == len(all) && len(j.results) > 0:
+	if len(j.missing()) == len(all) && len(j.results) > 0 {
 		r.verdict.notLive(neverSucceeded, fmt.Sprintf("no job completed in this world; Results returns only names "+
 			"that belong to no job, such as %q", slices.Min(slices.Collect(maps.Keys(j.results)))))
-	case j.results[job] > 0:
-		tell(stuckJob, missing[i], "stayed stuck after the faults ended, until a new job was submitted")
+		return
+	}
+	gone, woken := partition(gone, j.isDone)
+	defer tell(stuckJob, woken, "stayed stuck after the faults ended, until a new job was submitted")
+	switch {
+	case gone == nil:
 	case j.results[newest] == 0 && j.Pending == nil:
-		tell(stuckJob, missing[i], "still has no result after the faults ended, and new jobs don't complete either")
+		tell(stuckJob, gone, "still has no result after the faults ended, and new jobs don't complete either")
 	case j.Pending != nil:
-		tell(lostJob, missing[i], "is neither done nor pending after the faults ended")
+		tell(lostJob, gone, "is neither done nor pending after the faults ended")
 	default:
-		if why := j.behindHalfOpen(job); why != "" {
-			tell(stuckJob, missing[i], why)
-		} else {
-			tell(lostJob, missing[i], "still has no result "+source.Minutes(j.Redelivery)+
-				" after the faults ended, although new jobs complete")
+		if why := j.behindHalfOpen(gone); why != "" {
+			gone, woken = partition(gone, j.isDone)
+			tell(stuckJob, woken, why)
 		}
+		tell(lostJob, gone, "still has no result "+source.Minutes(j.Redelivery)+
+			" after the faults ended, although new jobs complete")
 	}
 }
 
-// behindHalfOpen finds out whether a job waits for a half-open connection, such as the session of a worker that has lost
-// power while it held a lock. It ends all such connections. If the result then comes, it returns a clause that says so.
-func (j *working[C]) behindHalfOpen(job string) string {
+const stillPending = "is still pending after the faults ended"
+
+// partition returns the jobs for which a function reports false, and the others.
+func partition(jobs []submission, f func(submission) bool) (without, with []submission) {
+	for _, op := range jobs {
+		if f(op) {
+			with = append(with, op)
+		} else {
+			without = append(without, op)
+		}
+	}
+	return without, with
+}
+
+// behindHalfOpen finds out whether some jobs wait for a half-open connection, such as the session of a worker that has
+// lost power while it held a lock. It ends all such connections.
+// If the first result then comes, it returns a clause that says so.
+func (j *working[C]) behindHalfOpen(jobs []submission) string {
 	ends := control.OfWorld(j.r.w).EndHalfOpen()
-	done := func() bool { return j.results[job] > 0 }
-	if len(ends) == 0 || !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, done) || !done() {
+	allDone := func() bool { return len(j.missing()) == 0 }
+	if len(ends) == 0 || !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, allDone) || !j.isDone(jobs[0]) {
 		return ""
 	}
 	return "stayed stuck after the faults ended, until the half-open connections " + strings.Join(ends, " and ") +

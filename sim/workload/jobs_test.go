@@ -38,7 +38,9 @@ func jobs(s *store) workload.Jobs[*conn] {
 	submit := func(name string) error {
 		now := s.w.Elapsed()
 		switch due := now + time.Second; {
-		case s.strikes("drops a job"):
+		case s.strikes("drops a job"), s.bug == "doubles one, and drops another" && name == "job-5":
+		case s.bug == "doubles one, and drops another" && name == "job-1":
+			all = append(all, job{name, due}, job{name, due})
 		case s.strikes("runs a job again"):
 			all = append(all, job{name, due}, job{name, now + 4*time.Minute})
 		case s.bug == "fans out", s.bug == "has two owners" && now > 2*time.Second && len(all)%2 == 0,
@@ -73,6 +75,17 @@ func jobs(s *store) workload.Jobs[*conn] {
 			return tell(ctx, c, func() error { return submit(name) })
 		},
 		Results: list(true), Pending: list(false), ExactlyOnce: true,
+	}
+}
+
+func TestKnownDoubledJobHidesNoLostOne(t *testing.T) {
+	wanted := []string{"doubled job", "lost job"}
+	seen := broken(t, wanted, func(w *sim.World) {
+		s := newStore(w, "doubles one, and drops another")
+		workload.Run(w, s.system(), jobs(s))
+	})
+	if !strings.HasPrefix(seen["doubled job"], "job-1 ") || !strings.HasPrefix(seen["lost job"], "job-5 ") {
+		t.Errorf("the violations are %q; want job-1 doubled and job-5 lost", seen)
 	}
 }
 

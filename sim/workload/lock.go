@@ -232,18 +232,18 @@ func (l Lock[C]) check(f *findings, ops []lockOp) {
 		if len(holders) > 1 {
 			a, b := holders[0], holders[1]
 			f.add("two holders", []int{a.ID, b.ID}, "%s got %s at %v, while %s has held it since %v",
-				b.In.value, b.In.key, when(b.Return), a.In.value, when(a.Return))
+				wrongValue(b.In.value), b.In.key, when(b.Return), a.In.value, when(a.Return))
 		}
 		if first, ok := byToken[op.Out]; ok && op.Out != 0 {
 			f.add("token reused", []int{first.ID, op.ID}, "%s and %s both got token %d for %s",
-				first.In.value, op.In.value, op.Out, op.In.key)
+				first.In.value, wrongValue(op.In.value), op.Out, op.In.key)
 		}
 		byToken[op.Out] = op
 	}
 	goesBack := func(earlier, later *lockOp) {
 		if later.Out < earlier.Out {
 			f.add("token goes back", []int{earlier.ID, later.ID}, "%s got token %d for %s, after %s had got %d",
-				later.In.value, later.Out, later.In.key, earlier.In.value, earlier.Out)
+				wrongValue(later.In.value), later.Out, later.In.key, earlier.In.value, earlier.Out)
 		}
 	}
 	// A token of 0 counts as the lowest: in a system that has tokens, it means that their counter was lost.

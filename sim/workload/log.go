@@ -160,7 +160,7 @@ func checkLog(f *findings, ops []logOp) {
 				byOffset[s.Offset] = s
 			} else if first.Value != s.Value {
 				f.add("offset reused", []int{first.op.ID, s.op.ID}, "%s (%s) and %s (%s) both have offset %d",
-					first.Value, where(first), s.Value, where(s), s.Offset)
+					first.Value, where(first), wrongValue(s.Value), where(s), s.Offset)
 			}
 			if first, ok := byValue[s.Value]; !ok {
 				byValue[s.Value] = s

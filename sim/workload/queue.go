@@ -224,13 +224,19 @@ func (q *queueing[C]) checkConfirmed(f *findings, ops []queueOp, began time.Dura
 	if len(takes) == 0 {
 		return
 	}
-	take, refusals := takes[0], errorsSince(ops, "ack", began)
-	if away := now - take.Return.At; away >= q.Redelivery+q.r.clockJumps()+q.r.Recovery/2 || len(refusals) == 0 {
-		f.add(lostWrite, nil, "%s was delivered through %s at %v and never confirmed, but it has not come back in "+
-			"%v (see Queue.Redelivery)", lostValue(take.Out), take.In.server, when(take.Return), away.Round(time.Second))
+	refusals, patience := errorsSince(ops, "ack", began), q.Redelivery+q.r.clockJumps()+q.r.Recovery/2
+	isLost := func(take queueOp) bool { return len(refusals) == 0 || now-take.Return.At >= patience }
+	if !isLost(takes[0]) {
+		q.r.verdict.giveUp(kindOfCall("ack", &q.h), (now - began).Round(time.Second), refusals)
 		return
 	}
-	q.r.verdict.giveUp(kindOfCall("ack", &q.h), (now - began).Round(time.Second), refusals)
+	for _, take := range takes {
+		if isLost(take) {
+			f.add(lostWrite, nil, "%s was delivered through %s at %v and never confirmed, but it has not come back in "+
+				"%v (see Queue.Redelivery)",
+				lostValue(take.Out), take.In.server, when(take.Return), (now - take.Return.At).Round(time.Second))
+		}
+	}
 }
 
 // checkDelivered checks that all acknowledged values have come out.
@@ -246,10 +252,13 @@ func checkDelivered(f *findings, ops []queueOp, acks bool) {
 	lost := slices.DeleteFunc(slices.Clone(ops), func(op queueOp) bool {
 		return op.In.kind != "put" || op.Outcome != checker.OutcomeOK || delivered[op.In.value]
 	})
-	if len(lost) > excused {
+	if len(lost) <= excused {
+		return
+	}
+	for _, put := range lost {
 		f.add(lostWrite, nil, "%s was acknowledged through %s at %v, but never delivered (undelivered values: %d; "+
 			"calls of Take with an unknown outcome can explain %d)",
-			lostValue(lost[0].In.value), lost[0].In.server, when(lost[0].Return), len(lost), excused)
+			lostValue(put.In.value), put.In.server, when(put.Return), len(lost), excused)
 	}
 }
 

@@ -28,14 +28,20 @@ type verdict struct {
 	findings []*findings
 	stuck    violation // the first of liveness
 	failed   bool      // a violation of safety was reported
+	isNew    bool      // and the test does not know it
 	follows  bool      // the report follows a value, which it does only if no history was judged
 }
 
-// Findings are the violations in one history: the first of each property.
+// Findings are the violations in one history. Each wrong value is one of its own, so that a known failure covers no
+// other value.
 type findings struct {
 	history any
 	list    []violation
+	noted   map[subject]bool
 }
+
+// A subject tells violations apart. Its value is empty if the violation names none.
+type subject struct{ property, value string }
 
 type violation struct {
 	property, message string
@@ -73,10 +79,7 @@ func (v wrongValue) String() string { return cmp.Or(string(v), "an empty value")
 
 // add notes a violation. Without suspects, the report follows the value that it is about.
 func (f *findings) add(property string, suspects []int, format string, args ...any) {
-	if slices.ContainsFunc(f.list, func(v violation) bool { return v.property == property }) {
-		return
-	}
-	v := violation{property: property, message: fmt.Sprintf(format, args...), suspects: suspects}
+	v := violation{property: property, suspects: suspects}
 	for _, arg := range args {
 		switch value := arg.(type) {
 		case lostValue:
@@ -87,26 +90,46 @@ func (f *findings) add(property string, suspects []int, format string, args ...a
 			v.problem = trace.Problem{Values: []string{string(value)}}
 		}
 	}
+	if f.noted[v.subject()] {
+		return
+	}
+	if f.noted == nil {
+		f.noted = make(map[subject]bool)
+	}
+	v.message = fmt.Sprintf(format, args...)
 	f.list = append(f.list, v)
+	f.noted[v.subject()] = true
 }
 
-// report fails the world for each new violation of safety, so that an accepted one does not hide the others. It
-// reports whether the test fails by them.
+func (v *violation) subject() subject {
+	return subject{v.property, strings.Join(v.problem.Values, " ")}
+}
+
+// report fails the world for each new violation of safety, so that an accepted one does not hide the others. Once the
+// test fails, the first of each property is enough. It reports whether the test fails by them.
 func (v *verdict) report(w *sim.World) (failsTest bool) {
 	for _, f := range v.findings {
+		told := make(map[string]bool) // by property
 		for i := range f.list {
 			bad := &f.list[i]
-			if bad.reported {
-				continue
+			if !bad.reported && !(v.isNew && told[bad.property]) {
+				v.tell(w, f.history, bad)
 			}
-			bad.reported, v.failed = true, true
-			if v.follows = v.follows || bad.suspects == nil; !v.follows {
-				judged(f.history, bad.suspects)
+			if bad.problem.Values == nil { // the next check may find more
+				delete(f.noted, bad.subject())
 			}
-			failsTest = control.OfWorld(w).FailProperty(bad.property, bad.message, bad.problem)
+			bad.reported, told[bad.property] = true, true
 		}
 	}
-	return failsTest
+	return v.isNew
+}
+
+func (v *verdict) tell(w *sim.World, history any, bad *violation) {
+	v.failed = true
+	if v.follows = v.follows || bad.suspects == nil; !v.follows {
+		judged(history, bad.suspects)
+	}
+	v.isNew = control.OfWorld(w).FailProperty(bad.property, bad.message, bad.problem)
 }
 
 // close ends the verdict. A violation of liveness comes last, because a wrong answer says more than a missing one.
@@ -212,6 +235,9 @@ func acknowledgedBy(value, server string, at checker.Stamp) acknowledged {
 
 // checkFinal compares the values that each server has at the end with each other, and with those wanted.
 func checkFinal(f *findings, servers []string, final [][]string, wanted []acknowledged) {
+	if len(final) == 0 {
+		return
+	}
 	has := make([]map[string]bool, len(final))
 	for i, values := range final {
 		has[i] = make(map[string]bool, len(values))
@@ -222,16 +248,18 @@ func checkFinal(f *findings, servers []string, final [][]string, wanted []acknow
 	lost := slices.DeleteFunc(slices.Clone(wanted), func(a acknowledged) bool {
 		return slices.ContainsFunc(has, func(values map[string]bool) bool { return values[a.value] })
 	})
-	if len(final) > 0 && len(lost) > 0 {
+	for _, write := range lost {
 		f.add(lostWrite, nil, "%s was %s, but no server has it after the faults ended (lost writes: %d of %d)",
-			lostValue(lost[0].value), lost[0].how, len(lost), len(wanted))
+			lostValue(write.value), write.how, len(lost), len(wanted))
 	}
 	for i, values := range final {
 		for j := range final {
-			if k := slices.IndexFunc(values, func(value string) bool { return !has[j][value] }); k >= 0 {
-				f.add(replicasDiffer, nil,
-					"%s returns %s after the faults ended, but %s does not (they have %d and %d values)",
-					servers[i], wrongValue(values[k]), servers[j], len(has[i]), len(has[j]))
+			for _, value := range values {
+				if !has[j][value] {
+					f.add(replicasDiffer, nil,
+						"%s returns %s after the faults ended, but %s does not (they have %d and %d values)",
+						servers[i], wrongValue(value), servers[j], len(has[i]), len(has[j]))
+				}
 			}
 		}
 	}
