@@ -73,20 +73,22 @@ func (q *Request) worthFollowing() bool {
 func (v *investigation) minimize(r Result) Reduction {
 	v.Observer.Stage("minimizing the failure")
 	m := &minimizer{investigation: v, request: r.Request, first: r.Confirmation.replay}
-	m.haste = plan.Haste{Property: v.want.Property, Part: hastePart}
 	// Without its faults, the failure may turn out to be a known one that needs none.
 	faultless := accept.WithoutFault(r.First)
 	m.unaccepts = faultless != "" && !v.AcceptsNothing
 	start := r.start()
-	for !m.fails(start) {
-		switch {
-		case v.Host.Late(), v.want.Property == pool.DataRace: // a process reports a race once
-			return Reduction{}
-		case m.haste.Part <= 1:
-			return Reduction{notes: []string{"The failure is not minimized: " +
-				"it does not occur when its faults and operations are replayed from a plan."}}
-		}
-		m.haste.Part /= hasteStep
+	repeats := m.findHaste(start)
+	if !repeats && m.unaccepts { // the world has had to go past another known failure
+		m.unaccepts = false
+		repeats = m.findHaste(start)
+	}
+	switch {
+	case repeats:
+	case v.Host.Late(), v.want.Property == pool.DataRace: // a process reports a race once
+		return Reduction{}
+	default:
+		return Reduction{notes: []string{"The failure is not minimized: " +
+			"it does not occur when its faults and operations are replayed from a plan."}}
 	}
 	m.avoid = r.Avoid
 	if m.avoid != nil && !m.fails(start) { // it has such a fault itself
@@ -108,6 +110,18 @@ func (v *investigation) minimize(r Result) Reduction {
 		smaller = m.shrink(start)
 	}
 	return v.confirmSmaller(r, smaller)
+}
+
+// findHaste chooses the greatest haste with which a trial of a case fails, and reports whether there is one.
+func (m *minimizer) findHaste(start plan.Case) bool {
+	m.haste = plan.Haste{Property: m.want.Property, Part: hastePart}
+	for !m.fails(start) {
+		if m.haste.Part <= 1 || m.want.Property == pool.DataRace {
+			return false
+		}
+		m.haste.Part /= hasteStep
+	}
+	return true
 }
 
 // isKnownWithoutFault reports whether a minimized failure is that of a file which needs no fault. It may have kept a
