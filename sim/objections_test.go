@@ -140,6 +140,14 @@ func meetsKnownBug(report func(*sim.World, string, ...any)) func(*sim.World) {
 	}
 }
 
+func endsWorldsButOneIn(worlds uint64) func(*sim.World) {
+	return func(w *sim.World) {
+		if w.Seed()%worlds != 0 {
+			meetsKnownBug((*sim.World).Fatalf)(w)
+		}
+	}
+}
+
 func TestWorldsThatCheckNothing(t *testing.T) {
 	cases := map[string]struct {
 		world  func(*sim.World)
@@ -187,7 +195,9 @@ func TestWorldsThatCheckNothing(t *testing.T) {
 		"versions that a storm may not install": {upgrades("kill"), "no upgrade: "},
 		"versions that it installs":             {upgrades("kill", "upgrade"), ""},
 
-		"a known bug ends each world": {meetsKnownBug((*sim.World).Fatalf), "each world ended early: "},
+		"a known bug ends each world": {meetsKnownBug((*sim.World).Fatalf), "the worlds ended early: "},
+		"a known bug ends nearly all": {endsWorldsButOneIn(32), "the worlds ended early: "},
+		"a known bug ends most":       {endsWorldsButOneIn(4), ""},
 		"a known bug ends no world":   {meetsKnownBug((*sim.World).Errorf), ""},
 	}
 	if role := os.Getenv("TERRELLA_ROLE"); role != "" {

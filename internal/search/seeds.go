@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
@@ -19,7 +20,8 @@ type Seeds struct {
 	// prng.Holding. A test that asks for a number of worlds has to keep the worlds that it had.
 	Mixed bool
 
-	cost time.Duration // of the worlds so far
+	cost   time.Duration // of the worlds so far
+	halted int           // how many of them an accepted failure has ended
 }
 
 // FirstSeeds is how many seeds a test has at least, unless it says otherwise.
@@ -41,6 +43,9 @@ func (s *Seeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		for o := range p.Each(s.tasks(0, s.Count)) {
 			s.cost += costOf(o)
+			if o.Halted {
+				s.halted++
+			}
 			if !yield(o) {
 				return
 			}
@@ -125,6 +130,43 @@ func holding(tasks []pool.Task) []pool.Task {
 	return tasks
 }
 
+// SpareSeeds is the [Source] that replaces those of some [Seeds] that an accepted failure has ended early. Without it,
+// a frequent known bug would leave few worlds in which another one could show.
+type SpareSeeds struct {
+	After *Seeds
+}
+
+// firstSpare is a number of a world that the other sources don't reach.
+const firstSpare = 1 << 30
+
+// Planned is zero if so few worlds are complete that the test fails for that.
+func (s *SpareSeeds) Planned() int {
+	if complete := s.After.Count - s.After.halted; complete*results.CompleteShare < s.After.Count {
+		return 0
+	}
+	return s.After.halted
+}
+
+func (s *SpareSeeds) Position(i int) string { return fmt.Sprintf("spare seed %d", i+1) }
+
+func (s *SpareSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
+	return func(yield func(*pool.Outcome) bool) {
+		end := firstSpare + (results.CompleteShare-1)*s.After.Count
+		for next, missing := firstSpare, s.Planned(); missing > 0 && next < end; {
+			tasks := s.After.tasks(next, min(missing, end-next))
+			next += len(tasks)
+			for o := range p.Each(tasks) {
+				if !o.Halted {
+					missing--
+				}
+				if !yield(o) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // FurtherSeeds is the [Source] that goes on where a test would end, with as many seeds again. An update of a baseline
 // learns from them what later runs may meet, whose budget may last for more worlds.
 type FurtherSeeds struct {
@@ -165,6 +207,8 @@ func (w World) Rarity() plan.Rate {
 	case *Seeds:
 		return FoundAfter(w.Index + 1)
 	case *ExtraSeeds:
+		return FoundAfter(s.After.Count + w.Index + 1)
+	case *SpareSeeds:
 		return FoundAfter(s.After.Count + w.Index + 1)
 	case *FurtherSeeds:
 		return FoundAfter(s.first() + w.Index + 1)

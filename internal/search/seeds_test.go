@@ -94,3 +94,30 @@ func TestFurtherSeedsIncludeThoseOfALargerBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestSpareSeedsReplaceHaltedWorlds(t *testing.T) {
+	for name, c := range map[string]struct {
+		isComplete       func(n int) bool
+		worlds, complete int
+	}{
+		"none is halted":                {func(int) bool { return true }, 32, 32},
+		"one in four is complete":       {func(n int) bool { return n%4 == 3 }, 128, 32},
+		"too few are complete":          {func(n int) bool { return n == 0 }, 32, 1},
+		"only early ones were complete": {func(n int) bool { return n < 8 }, 320, 8},
+	} {
+		first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
+		seeds, complete := make(map[uint64]bool), 0
+		run := func(t pool.Task) *pool.Outcome {
+			return &pool.Outcome{Case: t.Case, Outcome: results.Outcome{Halted: !c.isComplete(len(seeds))}}
+		}
+		for w := range (Sources{first, &SpareSeeds{After: first}}).Worlds(pool.Serial(run)) {
+			seeds[w.Case.Seed] = true
+			if !w.Halted {
+				complete++
+			}
+		}
+		if len(seeds) != c.worlds || complete != c.complete {
+			t.Errorf("%s: %d of %d seeds are complete; want %d of %d", name, complete, len(seeds), c.complete, c.worlds)
+		}
+	}
+}

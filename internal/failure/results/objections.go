@@ -19,7 +19,7 @@ type Reason string
 
 const (
 	TooManyUndecided  Reason = "undecided histories"
-	AllHalted         Reason = "each world ended early"
+	MostHalted        Reason = "the worlds ended early"
 	ClientsNeverBegan Reason = "the clients never ran"
 	NeverConnected    Reason = "no connection"
 	NeverAccepted     Reason = "never accepted"
@@ -44,6 +44,9 @@ const (
 	// because a wrong history is harder to decide than a right one.
 	undecidedShare = 20
 )
+
+// CompleteShare says that at least one in so many worlds has to get past the accepted failures that end the others.
+const CompleteShare = 10
 
 // Objections returns why the worlds have checked nothing, or much less than their test claims. A cause comes before its
 // effects, so only the first rule that applies is heard.
@@ -76,12 +79,13 @@ func (e *Evidence) DescribeUndecided() string {
 }
 
 func (e *Evidence) objectToHalts() []Objection {
-	if e.Halted < manyWorlds || e.Halted+e.Skipped < e.Worlds {
+	begun := e.Worlds - e.Skipped
+	if e.Halted < manyWorlds || (begun-e.Halted)*CompleteShare >= begun {
 		return nil
 	}
-	return objection(AllHalted, "an accepted failure ended all %s, so nothing after it was checked; "+
-		"report it by Errorf, so that the worlds go on, or expect it by Config.Planted",
-		source.Count(e.Halted, "world"))
+	return objection(MostHalted, "an accepted failure ended %d of %s, so what follows it was hardly checked; "+
+		"fix it first, report it by Errorf so that the worlds go on, or expect it by Config.Planted",
+		e.Halted, e.worlds())
 }
 
 func (e *Evidence) objectToStack() []Objection {

@@ -83,7 +83,9 @@ func (r *Runner) newSearch() *testSearch {
 		further.Extra = s.extraSeeds(seeds)
 		s.own = append(s.own, further.Extra)
 	}
-	if r.learnsLimits() && r.options.Seed == nil && !r.options.SweepOnly {
+	s.own = append(s.own, &search.SpareSeeds{After: seeds})
+	updatesFailures := r.UpdatesBaseline() && len(r.baseline.Files()) > 0
+	if updatesFailures && r.options.Seed == nil && !r.options.SweepOnly {
 		s.own = append(s.own, further)
 	}
 	if r.options.Seed == nil || r.options.Sweep > 0 {

@@ -44,12 +44,6 @@ func (r *Runner) limitOf(file string) results.Limit {
 	return r.baseline.LimitOf(file)
 }
 
-// learnsLimits reports whether this is an update of a baseline with a failure that needs no fault.
-func (r *Runner) learnsLimits() bool {
-	isLimited := func(file string) bool { return r.faultlessLike(file) != "" }
-	return r.UpdatesBaseline() && slices.ContainsFunc(r.baseline.Files(), isLimited)
-}
-
 // UpdateLimits writes to the baseline which values its failures may name, if it is being updated.
 func (r *Runner) UpdateLimits(s Sightings) {
 	r.t.Helper()
