@@ -70,8 +70,9 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 	if b.Twins == nil || len(d.Begun) == 0 {
 		return w, b.suffices(p, t, o, -1)
 	}
-	b.Twins.choose(t.Case, d.Case, w.Key)
-	named := valuesIn(p, unobserved(t), w.Key)
+	whole := runPast(p, unobserved(t), w.Key)
+	named := whole.Waived[w.Key]
+	b.Twins.choose(t.Case, d.Case, w.Key, whole.UsedValues)
 	switch usual, areAll := b.Twins.collect(p, named); {
 	case usual != nil && usual.Includes(named):
 	case areAll:
@@ -82,6 +83,7 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 	}
 	// The bug may have named each of these values by chance. But chance does not name the same one in every schedule.
 	t.Given, t.Faults = true, d.Case.Faults
+	t.Chosen, t.Ops = d.Case.Chosen, d.Case.Ops // a seed has to get the verdict of its plan
 	if caused := b.Twins.causedByFaults(p, unobserved(t), named.Without(w.Words)); len(caused) > 0 {
 		w.Only = named.Without(caused).With(w.Words)
 	}
@@ -91,31 +93,35 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 // Twins remembers what the twins of the latest world have named, since the worlds of a sweep share them. Each twin has
 // another schedule. The zero value is ready for use.
 type Twins struct {
-	first plan.Case
+	first pool.Task
 	key   uint64
 	named []results.Values
 }
 
-// choose turns to the twins of a case, and to the failures with some key. Drawn is what the case has led to.
-func (ts *Twins) choose(c, drawn plan.Case, key uint64) {
+// choose turns to the twins of a case, and to the failures with some key. Drawn is what the case has led to. Faults
+// cause retries and probes, so the twins write on until they have used as many values as their world.
+func (ts *Twins) choose(c, drawn plan.Case, key uint64, usedValues int64) {
+	const step = 16 // similar worlds still share their twins
 	c = c.Clone()
 	c.Chosen, c.Ops = drawn.Chosen, drawn.Ops // a fault may have turned the clients to other keys
 	c.Until, c.Haste = 0, plan.Haste{}
 	c.Given = true
 	c.Faults = slices.DeleteFunc(slices.Clone(drawn.Faults), func(f faults.Fault) bool { return !f.Spec().Setting })
-	if key != ts.key || !reflect.DeepEqual(c, ts.first) {
-		*ts = Twins{first: c, key: key}
+	first := pool.Task{Case: c}
+	first.FewestValues = (usedValues + step - 1) / step * step
+	if key != ts.key || !reflect.DeepEqual(first, ts.first) {
+		*ts = Twins{first: first, key: key}
 	}
 }
 
 // values returns what a twin names, or nil if it has no such failure. The earlier twins have run.
 func (ts *Twins) values(p pool.Pool, i int) results.Values {
 	if i == len(ts.named) {
-		c := ts.first
+		t := ts.first
 		if i > 0 {
-			c.Luck, c.FIFO = c.Luck+uint64(i), false
+			t.Luck, t.FIFO = t.Luck+uint64(i), false
 		}
-		ts.named = append(ts.named, valuesIn(p, pool.Task{Case: c}, ts.key))
+		ts.named = append(ts.named, valuesIn(p, t, ts.key))
 	}
 	return ts.named[i]
 }
@@ -194,18 +200,23 @@ func (ts *Twins) schedulesToBlame(p pool.Pool, value uint32, twins int) float64 
 	return math.Log(negligible) / math.Log1p(-spared*spared)
 }
 
-// valuesIn returns what a world's failures with some key name. The world goes past all of its failures.
+// valuesIn returns what a world's failures with some key name.
 func valuesIn(p pool.Pool, t pool.Task, key uint64) results.Values {
-	t = waiving(t, results.Waiver{Key: key})
+	return runPast(p, t, key).Waived[key]
+}
+
+// runPast runs a world past the failures with some key, and past all others. The outcome is empty if that fails.
+func runPast(p pool.Pool, t pool.Task, key uint64) results.Outcome {
+	t = waiving(t, results.Waiver{Key: key, GoesOn: true})
 	for range maxSubtracted {
 		o := pool.Run(p, t)
 		switch {
 		case o == nil:
-			return nil
+			return results.Outcome{}
 		case o.Failure == nil, isWaived(t, o.Failure.Key):
-			return o.Waived[key]
+			return o.Outcome
 		}
 		t = waiving(t, results.Waiver{Key: o.Failure.Key})
 	}
-	return nil
+	return results.Outcome{}
 }

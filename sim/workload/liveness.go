@@ -71,13 +71,27 @@ func (r *run[C]) insist(k kind, f func(*client[C]) error) bool {
 	if !r.insistOnce(k, f) {
 		return false
 	}
-	if r.WritesEverywhere {
-		return r.insistEverywhere(k, r.Recovery, f)
-	}
 	if !slices.ContainsFunc(r.finalWrites, func(known finalWrite[C]) bool { return known.kind.name == k.name }) {
 		r.finalWrites = append(r.finalWrites, finalWrite[C]{k, f})
 	}
-	return true
+	return !r.WritesEverywhere || r.insistEverywhere(k, r.Recovery, f)
+}
+
+// writeUpTo repeats the final writes until they have used so many values, and reports whether it has written any.
+func (r *run[C]) writeUpTo(values int64) (hasWritten bool) {
+	for r.values.Load() < values {
+		before := r.values.Load()
+		for _, write := range r.finalWrites {
+			if !r.insistOnce(write.kind, write.send) {
+				return hasWritten
+			}
+		}
+		if r.values.Load() == before { // these writes take no values
+			break
+		}
+		hasWritten = true
+	}
+	return hasWritten
 }
 
 // insistOnce calls f through one server after the other until it succeeds, and reports whether it did so in time.

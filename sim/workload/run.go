@@ -113,11 +113,17 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	for _, e := range endings {
 		e.resume()
 	}
-	if !r.hasFailed() {
+	if !r.hasFailed() && !r.WritesEverywhere {
 		r.insistWhereTheyWorked()
 	}
 	if r.checkups != nil && !r.hasFailed() { // they come last, since a restart hides that a node was stuck
 		r.checkUp(endings)
+		r.verdict.report(w)
+	}
+	if wanted := control.OfWorld(w).UsedValues(r.values.Load()); r.writeUpTo(wanted) {
+		for _, e := range endings {
+			e.inspect()
+		}
 		r.verdict.report(w)
 	}
 	r.verdict.close(w)

@@ -66,6 +66,8 @@ type Outcome struct {
 	Halted   bool       `json:"halted,omitempty"`
 	// Waived has the values of the failures that the world has gone past, by the keys of their waivers.
 	Waived map[uint64]Values `json:"waived,omitempty"`
+	// UsedValues is how many values its workload has written, or tried to. It is zero unless that has come to its end.
+	UsedValues int64 `json:"usedValues,omitempty"`
 	// Excused are the exits that a faulty disk or a server that was not up has explained.
 	Excused Excused `json:"excused,omitempty"`
 	// Faults counts the injected faults by their kinds.

@@ -21,7 +21,8 @@ type Waiver struct {
 	Words Values `json:"words,omitempty"`
 	// File names the known failure that the waiver is for, if there is one.
 	File string `json:"file,omitempty"`
-	// GoesOn says that the world even goes past a failed Eventually, since no world is free of that failure.
+	// GoesOn says that the world even goes past a failed Eventually or a check of package prop, since no world is
+	// free of that failure.
 	GoesOn bool `json:"goes_on,omitempty"`
 }
 

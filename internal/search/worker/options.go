@@ -47,6 +47,8 @@ type Options struct {
 	Withheld []string `json:"withheld,omitempty"`
 	// Waived are failures that the world goes past, as if its test accepted them by their names.
 	Waived []results.Waiver `json:"waived,omitempty"`
+	// FewestValues has a workload go on with its final writes until it has used so many values.
+	FewestValues int64 `json:"fewestValues,omitempty"`
 	// Cover asks for Outcome.Handlers. It has no effect together with Record.
 	Cover bool `json:"cover,omitempty"`
 	// OnlyOwnData leaves out the findings that the references of workload.Serial have by themselves. Those would keep a

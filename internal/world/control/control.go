@@ -52,6 +52,8 @@ type Inside interface {
 	OnProbe(f func())
 	// Checkups returns the faults with which a workload ends. Only storms that were healed after some time draw them.
 	Checkups(since time.Duration) []Checkup
+	// UsedValues is told how many values a workload has used by its end, and returns how many the search asks for.
+	UsedValues(count int64) (wanted int64)
 	// Patience returns how long to wait for a property. That is less than the test's time in runs that minimize it.
 	Patience(property string, within time.Duration) time.Duration
 	// Shorten does the same for a wait that lets results settle before they are checked.

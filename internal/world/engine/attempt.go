@@ -87,6 +87,7 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	w.accepted.wanted = p.wanted
 	w.accepted.noFiles = h.Unaccept
 	w.accepted.waived = h.Waived
+	w.values.wanted = h.FewestValues
 	w.accepted.files = make(map[string][]plan.Anomaly)
 	w.accepted.useBaseline(p.baseline(), p.updatesBaseline)
 	w.containers.WithC = h.withC

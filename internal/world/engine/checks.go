@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/world/hooks/props"
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
 	"github.com/terrella-go/terrella/internal/world/kernel"
 	"github.com/terrella-go/terrella/internal/world/kernel/turn"
+	"github.com/terrella-go/terrella/internal/world/place"
 	"github.com/terrella-go/terrella/internal/world/trace"
 )
 
@@ -58,8 +60,17 @@ func check(kind props.Kind, name string, holds bool, details []any) {
 		message += ":" + detailText(details)
 		w.masking.noteDetails(details)
 	}
-	w.fail(name, message, nil)
-	w.endAtFailure()
+	f := results.Failure{Property: name, Message: unlabelled(message), Site: place.Caller()}
+	w.failAssertion(&failure{Failure: f})
+}
+
+// failAssertion ends the world for a check of package prop. If no world is free of that failure, the program goes on
+// as it does in production.
+func (w *World) failAssertion(f *failure) {
+	w.failWith(f)
+	if !f.goesOn {
+		w.endAtFailure()
+	}
 }
 
 // count adds one and reports whether it is the first.

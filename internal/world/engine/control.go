@@ -79,6 +79,16 @@ func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[
 
 func (c worldControl) ClockJumps() time.Duration { return c.w.injector.ClockJumps() }
 
+// valueCounts are results.Outcome.UsedValues and worker.Options.FewestValues.
+type valueCounts struct{ used, wanted int64 }
+
+func (c worldControl) UsedValues(count int64) (wanted int64) {
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	c.w.values.used = max(c.w.values.used, count)
+	return c.w.values.wanted
+}
+
 func (c worldControl) Calm() (healed bool, starts int) {
 	for _, n := range c.w.nodes.Servers() {
 		starts += n.Incarnation()

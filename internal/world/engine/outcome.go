@@ -69,6 +69,7 @@ func (o *outcome) report() *pool.Outcome {
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
 			Waived:       w.accepted.wentPast,
+			UsedValues:   w.values.used,
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),

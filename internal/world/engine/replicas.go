@@ -92,11 +92,10 @@ func (w *World) failByConflict(c *replicas.Conflict) {
 		key = string(name)
 	}
 	w.masking.noteDetails([]any{key, c.Earlier.Value, key, c.Later.Value})
-	w.failWith(&failure{
+	w.failAssertion(&failure{
 		Failure: results.Failure{Property: c.Later.Name, Message: c.String(), Site: place.Caller(), Node: c.Later.Node},
 		gist:    c.Gist,
 	})
-	w.endAtFailure()
 }
 
 // expose notes the state of a node's present process.

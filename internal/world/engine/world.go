@@ -80,6 +80,7 @@ type World struct {
 	real        realPrograms
 	progress    progress
 	accepted    acceptance
+	values      valueCounts
 	masking     masking
 
 	t            *testing.T // see T; nil until it is asked for
