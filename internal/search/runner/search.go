@@ -246,6 +246,13 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 			if isKnown {
 				continue
 			}
+			if s.hasLearned { // its first failure may be listed by now, and the report must not replace that file
+				w.Outcome = s.host.Run(pool.Task{Case: w.Case})
+				s.last = w
+			}
+			if w.Failure == nil {
+				continue
+			}
 		}
 		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
 			s.console.Confirmed(w.Outcome)

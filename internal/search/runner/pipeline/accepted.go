@@ -26,7 +26,7 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		return at
 	}
 	first, found := r.First.Failure, smallest.Failure.With(cause)
-	for name, known := range accept.Failures(smallest) {
+	for name, known := range accept.Failures(r.First) { // minimizing may have run without them
 		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
 		}

@@ -99,8 +99,14 @@ func (v *investigation) minimize(r Result) Reduction {
 		m.hasCalls = len(m.first.outcome.Detail().Calls) > 0
 	}
 	smaller := m.shrink(start)
-	if m.unaccepts && smaller.outcome != nil && m.isKnownWithoutFault(smaller.outcome, faultless) {
-		return Reduction{acceptedBy: faultless}
+	if m.unaccepts && smaller.outcome != nil {
+		switch files := m.knownIn(smaller.outcome); {
+		case len(smaller.outcome.Detail().Begun) == 0, slices.Contains(files, faultless): // a fault may only provide luck
+			return Reduction{acceptedBy: faultless}
+		case files != nil: // it has slipped to a known failure that needs a fault, so it has to keep clear of those
+			m.unaccepts = false
+			smaller = m.shrink(start)
+		}
 	}
 	if !r.Brief {
 		smaller.strict = v.failsBeyondExt4(cmp.Or(smaller.outcome, r.First))
@@ -124,17 +130,17 @@ func (m *minimizer) findHaste(start plan.Case) bool {
 	return true
 }
 
-// isKnownWithoutFault reports whether a minimized failure is that of a file which needs no fault. It may have kept a
-// fault that only provides the luck.
-func (m *minimizer) isKnownWithoutFault(smaller *pool.Outcome, file string) bool {
-	if len(smaller.Detail().Begun) == 0 {
-		return true
-	}
+// knownIn returns the files that cover the failures of a run, or nil if it has one that is not known.
+func (m *minimizer) knownIn(smaller *pool.Outcome) (files []string) {
 	c := smaller.Case
 	c.Haste = plan.Haste{}
 	o := m.Host.Run(pool.Task{Case: c})
-	isMet := func(a results.Accepted) bool { return a.Name == file && a.Occurred }
-	return o.Failure == nil && slices.ContainsFunc(o.Accepted, isMet)
+	for _, a := range o.Accepted {
+		if a.Occurred && o.Failure == nil {
+			files = append(files, a.Name)
+		}
+	}
+	return files
 }
 
 // shrink runs one search.
