@@ -127,7 +127,7 @@ func TestAcceptedFailuresAreCountedAndShown(t *testing.T) {
 		return
 	}
 	out, passed := inOther(t, "here", "-test.v")
-	count := regexp.MustCompile(`accepted in \d+ of 12 worlds: "is lost" \(bug 7\).*\n` +
+	count := regexp.MustCompile(`accepted in \d+ of (\d+) worlds: "is lost" \(bug 7\).*\n` +
 		`.* (-sim.seed=\S+) -sim.unaccept='is lost'`)
 	told := count.FindStringSubmatch(out)
 	if !passed || told == nil {
@@ -137,7 +137,7 @@ func TestAcceptedFailuresAreCountedAndShown(t *testing.T) {
 		out, _ := inOther(t, other[0], other[1:]...)
 		wantAll(t, out, told[0], "PASS")
 	}
-	const absent = `the accepted failure "is stale" did not occur in 12 worlds`
+	absent := `the accepted failure "is stale" did not occur in ` + told[1] + " worlds"
 	dir := "-sim.dir=" + t.TempDir()
 	check := func(passes bool, want, role string, args ...string) string {
 		t.Helper()
@@ -149,9 +149,9 @@ func TestAcceptedFailuresAreCountedAndShown(t *testing.T) {
 	}
 	check(true, absent, "here")
 	check(false, absent, "here", "-sim.reach")
-	check(false, "none of 12 worlds failed", "planted")
-	check(false, "-sim.unaccept has no effect", "here", told[1], "-sim.unaccept=lost")
-	check(false, "a write is lost", "fresh", told[1], "-sim.unaccept=is lost", dir)
+	check(false, "worlds failed. The program has a bug", "planted")
+	check(false, "-sim.unaccept has no effect", "here", told[2], "-sim.unaccept=lost")
+	check(false, "a write is lost", "fresh", told[2], "-sim.unaccept=is lost", dir)
 	check(true, `holds a failure that the test accepts: "is lost"`, "here", "-test.v", dir)
 	files, _ := filepath.Glob(filepath.Join(strings.TrimPrefix(dir, "-sim.dir="), "*", "*.json"))
 	if len(files) != 1 {

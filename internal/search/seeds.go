@@ -139,9 +139,9 @@ type SpareSeeds struct {
 // firstSpare is a number of a world that the other sources don't reach.
 const firstSpare = 1 << 30
 
-// Planned is zero if so few worlds are complete that the test fails for that.
+// Planned is zero if no world is complete, since further ones would hardly be.
 func (s *SpareSeeds) Planned() int {
-	if complete := s.After.Count - s.After.halted; complete*results.CompleteShare < s.After.Count {
+	if s.After.halted == s.After.Count {
 		return 0
 	}
 	return s.After.halted

@@ -102,7 +102,7 @@ func TestSpareSeedsReplaceHaltedWorlds(t *testing.T) {
 	}{
 		"none is halted":                {func(int) bool { return true }, 32, 32},
 		"one in four is complete":       {func(n int) bool { return n%4 == 3 }, 128, 32},
-		"too few are complete":          {func(n int) bool { return n == 0 }, 32, 1},
+		"none is complete":              {func(int) bool { return false }, 32, 0},
 		"only early ones were complete": {func(n int) bool { return n < 8 }, 320, 8},
 	} {
 		first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}

@@ -290,8 +290,9 @@ func partition(jobs []submission, f func(submission) bool) (without, with []subm
 // If the first result then comes, it returns a clause that says so.
 func (j *working[C]) behindHalfOpen(jobs []submission) string {
 	ends := control.OfWorld(j.r.w).EndHalfOpen()
+	patience := func() time.Duration { return j.hasty(j.r.Recovery) }
 	allDone := func() bool { return len(j.missing()) == 0 }
-	if len(ends) == 0 || !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, allDone) || !j.isDone(jobs[0]) {
+	if len(ends) == 0 || !j.watch(patience, allDone) || !j.isDone(jobs[0]) {
 		return ""
 	}
 	return "stayed stuck after the faults ended, until the half-open connections " + strings.Join(ends, " and ") +

@@ -8,6 +8,8 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/world/control"
+	"github.com/terrella-go/terrella/internal/world/kernel"
 )
 
 // This file checks that each kind of operation works again after healing.
@@ -77,21 +79,29 @@ func (r *run[C]) insist(k kind, f func(*client[C]) error) bool {
 	return !r.WritesEverywhere || r.insistEverywhere(k, r.Recovery, f)
 }
 
-// writeUpTo repeats the final writes until they have used so many values, and reports whether it has written any.
-func (r *run[C]) writeUpTo(values int64) (hasWritten bool) {
-	for r.values.Load() < values {
-		before := r.values.Load()
+// useWantedValues repeats the final writes until they have used as many values as the search asks for, which is
+// usually none. Then it inspects the data again.
+func (r *run[C]) useWantedValues(endings []ending[C]) {
+	var used int64
+	kernel.Aside(func() { used = r.values.Load() })
+	wanted := control.OfWorld(r.w).UsedValues(used)
+	if wanted <= used || r.hasFailed() {
+		return
+	}
+	for ; used < wanted; used = r.values.Load() {
 		for _, write := range r.finalWrites {
 			if !r.insistOnce(write.kind, write.send) {
-				return hasWritten
+				return
 			}
 		}
-		if r.values.Load() == before { // these writes take no values
-			break
+		if r.values.Load() == used { // these writes take no values
+			return
 		}
-		hasWritten = true
 	}
-	return hasWritten
+	for _, e := range endings {
+		e.inspect()
+	}
+	r.verdict.report(r.w)
 }
 
 // insistOnce calls f through one server after the other until it succeeds, and reports whether it did so in time.

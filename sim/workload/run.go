@@ -120,12 +120,7 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 		r.checkUp(endings)
 		r.verdict.report(w)
 	}
-	if wanted := control.OfWorld(w).UsedValues(r.values.Load()); r.writeUpTo(wanted) {
-		for _, e := range endings {
-			e.inspect()
-		}
-		r.verdict.report(w)
-	}
+	r.useWantedValues(endings)
 	r.verdict.close(w)
 }
 

@@ -109,16 +109,18 @@ func (v *violation) subject() subject {
 // test fails, the first of each property is enough. It reports whether the test fails by them.
 func (v *verdict) report(w *sim.World) (failsTest bool) {
 	for _, f := range v.findings {
-		told := make(map[string]bool) // by property
+		var told []string // properties
 		for i := range f.list {
 			bad := &f.list[i]
-			if !bad.reported && !(v.isNew && told[bad.property]) {
+			isNeedless := v.isNew && slices.Contains(told, bad.property)
+			if !bad.reported && !isNeedless {
 				v.tell(w, f.history, bad)
+				told = append(told, bad.property)
 			}
 			if bad.problem.Values == nil { // the next check may find more
 				delete(f.noted, bad.subject())
 			}
-			bad.reported, told[bad.property] = true, true
+			bad.reported = true
 		}
 	}
 	return v.isNew
