@@ -240,15 +240,11 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 		tell(stuckJob, gone, "still has no result after the faults ended, and a goroutine of the system hangs")
 		return
 	}
-	if !r.insist(kindOfCall("submit", &j.h), j.submit) {
+	completes, isJudged := j.tryNewJobs()
+	if !isJudged {
 		return
 	}
-	all := j.accepted()
-	newest := all[len(all)-1].In.value
-	if !j.watch(func() time.Duration { return j.hasty(r.Recovery) }, func() bool { return j.results[newest] > 0 }) {
-		return
-	}
-	if len(j.missing()) == len(all) && len(j.results) > 0 {
+	if len(j.missing()) == len(j.accepted()) && len(j.results) > 0 {
 		r.verdict.notLive(neverSucceeded, fmt.Sprintf("no job completed in this world; Results returns only names "+
 			"that belong to no job, such as %q", slices.Min(slices.Collect(maps.Keys(j.results)))))
 		return
@@ -257,7 +253,7 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	defer tell(stuckJob, woken, "stayed stuck after the faults ended, until a new job was submitted")
 	switch {
 	case gone == nil:
-	case j.results[newest] == 0 && j.Pending == nil:
+	case !completes && j.Pending == nil:
 		tell(stuckJob, gone, "still has no result after the faults ended, and new jobs don't complete either")
 	case j.Pending != nil:
 		tell(lostJob, gone, "is neither done nor pending after the faults ended")
@@ -269,6 +265,25 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 		tell(lostJob, gone, "still has no result "+source.Minutes(j.Redelivery)+
 			" after the faults ended, although new jobs complete")
 	}
+}
+
+// tryNewJobs reports whether a new job completes. It tries a few, since the bug that loses jobs may lose that one too.
+func (j *working[C]) tryNewJobs() (completes, isJudged bool) {
+	const tries = 3
+	for range tries {
+		if !j.r.insist(kindOfCall("submit", &j.h), j.submit) {
+			return false, false
+		}
+		all := j.accepted()
+		isDone := func() bool { return j.isDone(all[len(all)-1]) }
+		if !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, isDone) {
+			return false, false
+		}
+		if isDone() {
+			return true, true
+		}
+	}
+	return false, true
 }
 
 const stillPending = "is still pending after the faults ended"

@@ -179,7 +179,7 @@ func checkLog(f *findings, ops []logOp) {
 	inTimeOrder(ops, height, func(earlier, later *logOp) {
 		if height(later) < height(earlier) {
 			f.add("wrong order", []int{earlier.ID, later.ID}, "%v was appended after %v had been acknowledged",
-				later.Out, earlier.Out)
+				wrongRecord(later.Out[0]), earlier.Out)
 		}
 	})
 	offsets := slices.Sorted(maps.Keys(byOffset))
@@ -188,20 +188,21 @@ func checkLog(f *findings, ops []logOp) {
 			continue
 		}
 		next, ordered := op.In.number, true
-		for i, record := range op.Out {
+		for _, record := range op.Out {
 			if record.Offset < next {
 				ordered = false
 				f.add("wrong order", []int{op.ID}, "%v returns %v, but the next offset should be at least %d",
-					op.In, op.Out[i:i+1], next)
+					op.In, wrongRecord(record), next)
 			}
 			next = record.Offset + 1
 		}
 		first, _ := slices.BinarySearch(offsets, op.In.number)
-		for i := 0; ordered && i < len(op.Out); i++ {
-			if due := byOffset[offsets[first+i]]; due.Offset != op.Out[i].Offset {
+		for i, at := 0, first; ordered && i < len(op.Out); at++ {
+			if due := byOffset[offsets[at]]; due.Offset == op.Out[i].Offset {
+				i++
+			} else {
 				f.add("read skips a record", []int{due.op.ID, op.ID}, "%v (%s) is left out by %v, which returns %v",
-					records{due.Record}, where(due), op.In, op.Out)
-				break
+					wrongRecord(due.Record), where(due), op.In, op.Out)
 			}
 		}
 	}

@@ -255,6 +255,7 @@ func checkDelivered(f *findings, ops []queueOp, acks bool) {
 	if len(lost) <= excused {
 		return
 	}
+	f.excuses = excused
 	for _, put := range lost {
 		f.add(lostWrite, nil, "%s was acknowledged through %s at %v, but never delivered (undelivered values: %d; "+
 			"calls of Take with an unknown outcome can explain %d)",

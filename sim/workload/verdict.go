@@ -38,6 +38,8 @@ type findings struct {
 	history any
 	list    []violation
 	noted   map[subject]bool
+	// excuses is how many of the lost values may be harmless, although nobody can tell which.
+	excuses int
 }
 
 // A subject tells violations apart. Its value is empty if the violation names none.
@@ -74,6 +76,11 @@ type (
 	wrongValue   string // neither lost nor doubled
 )
 
+// A wrongRecord is like a wrongValue.
+type wrongRecord Record
+
+func (r wrongRecord) String() string { return records{Record(r)}.String() }
+
 // String keeps an empty value visible.
 func (v wrongValue) String() string { return cmp.Or(string(v), "an empty value") }
 
@@ -88,6 +95,8 @@ func (f *findings) add(property string, suspects []int, format string, args ...a
 			v.problem = trace.Problem{Wrong: trace.Doubled, Values: []string{string(value)}}
 		case wrongValue:
 			v.problem = trace.Problem{Values: []string{string(value)}}
+		case wrongRecord:
+			v.problem = trace.Problem{Values: []string{value.Value}}
 		}
 	}
 	if f.noted[v.subject()] {
@@ -110,8 +119,12 @@ func (v *violation) subject() subject {
 func (v *verdict) report(w *sim.World) (failsTest bool) {
 	for _, f := range v.findings {
 		var told []string // properties
+		excused := f.excused(w)
 		for i := range f.list {
 			bad := &f.list[i]
+			if slices.Contains(excused, i) {
+				continue
+			}
 			isNeedless := v.isNew && slices.Contains(told, bad.property)
 			if !bad.reported && !isNeedless {
 				v.tell(w, f.history, bad)
@@ -124,6 +137,22 @@ func (v *verdict) report(w *sim.World) (failsTest bool) {
 		}
 	}
 	return v.isNew
+}
+
+// excused returns the indexes of the lost values that no known failure covers, if the excuses suffice for them.
+func (f *findings) excused(w *sim.World) (unknown []int) {
+	if f.excuses == 0 {
+		return nil
+	}
+	for i, v := range f.list {
+		if v.property == lostWrite && !v.reported && !control.OfWorld(w).Knows(v.property, v.message, v.problem) {
+			unknown = append(unknown, i)
+		}
+	}
+	if len(unknown) > f.excuses {
+		return nil
+	}
+	return unknown
 }
 
 func (v *verdict) tell(w *sim.World, history any, bad *violation) {

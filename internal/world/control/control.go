@@ -101,6 +101,8 @@ type Inside interface {
 	// FailProperty records that the world has failed, under the name of a property, and goes on. It reports whether
 	// the test fails, which it does not if it accepts this failure.
 	FailProperty(property, message string, problem trace.Problem) (failsTest bool)
+	// Knows reports whether the test would accept that failure.
+	Knows(property, message string, problem trace.Problem) bool
 	// NoteAction tells the world what came of an action of a workload's operator.
 	NoteAction(name string, err error)
 	// NoteProgress tells the summary of a passing test how many jobs were accepted, and how many results were checked.

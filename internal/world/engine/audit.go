@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -136,7 +137,7 @@ func (a *acceptance) wouldAccept(f *failure) bool {
 	a.w.mu.Lock()
 	defer a.w.mu.Unlock()
 	trial := a.w.accepted
-	trial.kinds = slices.Clone(trial.kinds)
+	trial.kinds, trial.wentPast = slices.Clone(trial.kinds), maps.Clone(trial.wentPast)
 	return trial.take(f)
 }
 

@@ -149,11 +149,19 @@ func (c worldControl) Go(name string, f func()) { c.w.nodes.Go(name, f) }
 func (c worldControl) Refuse(reason string) { c.w.refuse(reason) }
 
 func (c worldControl) FailProperty(property, message string, problem trace.Problem) bool {
-	c.w.failWith(&failure{
+	c.w.failWith(failureOfProperty(property, message, problem))
+	return c.w.failsTest()
+}
+
+func (c worldControl) Knows(property, message string, problem trace.Problem) bool {
+	return c.w.accepted.wouldAccept(failureOfProperty(property, message, problem))
+}
+
+func failureOfProperty(property, message string, problem trace.Problem) *failure {
+	return &failure{
 		Failure: results.Failure{Property: property, Message: unlabelled(message), Site: place.Caller()},
 		problem: problem,
-	})
-	return c.w.failsTest()
+	}
 }
 
 func (c worldControl) NoteAction(name string, err error) {

@@ -95,6 +95,7 @@ func (w *World) failByConflict(c *replicas.Conflict) {
 	w.failAssertion(&failure{
 		Failure: results.Failure{Property: c.Later.Name, Message: c.String(), Site: place.Caller(), Node: c.Later.Node},
 		gist:    c.Gist,
+		named:   []string{c.Subject},
 	})
 }
 

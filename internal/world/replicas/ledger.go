@@ -36,7 +36,9 @@ type Side struct {
 type Conflict struct {
 	Earlier, Later *Side
 	// Gist says what is wrong, in words that are the same for all keys, values and nodes.
-	Gist     string
+	Gist string
+	// Subject tells it from the other conflicts with that gist.
+	Subject  string
 	headline string
 }
 
@@ -69,8 +71,10 @@ func (l *Ledger) Agree(c Claim) (compared bool, _ *Conflict, _ error) {
 	if first.text == string(l.buffer) {
 		return true, nil, nil
 	}
-	headline := "there are two values for the key " + shown(at.key)
-	return true, &Conflict{first, l.keep(c), "there are two values for one key", headline}, nil
+	return true, &Conflict{
+		Earlier: first, Later: l.keep(c), Gist: "there are two values for one key",
+		Subject: "key " + shown(at.key), headline: "there are two values for the key " + shown(at.key),
+	}, nil
 }
 
 // Monotonic compares a claim with the highest one that its node has made for the key. The value is a number or a
@@ -96,8 +100,11 @@ func (l *Ledger) Monotonic(c Claim) (compared bool, _ *Conflict, _ error) {
 		l.raise(at, c)
 		return true, nil, nil
 	}
-	headline := "the value for the key " + shown(at.key) + " goes back"
-	return true, &Conflict{highest, l.keep(c), "a value goes back", headline}, nil
+	return true, &Conflict{
+		Earlier: highest, Later: l.keep(c), Gist: "a value goes back",
+		Subject:  fmt.Sprintf("key %s after %s", shown(at.key), shown(highest.text)),
+		headline: "the value for the key " + shown(at.key) + " goes back",
+	}, nil
 }
 
 // ForgetHighest lets the values of a node begin again, as they must when it has got another disk.

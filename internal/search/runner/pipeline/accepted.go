@@ -26,6 +26,7 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		return at
 	}
 	first, found := r.First.Failure, smallest.Failure.With(cause)
+	var nearest, others []string                        // notes on files with the same class of fault, and on the rest
 	for name, known := range accept.Failures(r.First) { // minimizing may have run without them
 		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
@@ -37,10 +38,18 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		if samebug.Covers(known, found) && samebug.CoversSymptom(known, first) && r.trigger(cause) >= 0 {
 			return Location{Cause: cause, AcceptedBy: name}
 		}
-		if note := whyNotAccepted(name, known, first, found); note != "" {
-			at.notes = append(at.notes, outside.Lines(note))
+		switch note := outside.Lines(whyNotAccepted(name, known, first, found)); {
+		case note == "":
+		case known.Cause.Class == cause.Class:
+			nearest = append(nearest, note)
+		default:
+			others = append(others, note)
 		}
 	}
+	if nearest == nil { // otherwise they say enough, since a race may have a file for each class
+		nearest = others
+	}
+	at.notes = append(at.notes, nearest...)
 	return at
 }
 
