@@ -106,6 +106,19 @@ var unsafeChanges = []change{
 			{"main.go", `known = ""`, `known = "packed"`},
 			{"main.go", "WHERE status = 'placed' RETURNING", "WHERE status = 'packed' RETURNING"},
 		}},
+	{name: "old release needs a dropped key",
+		want:      `(?s)Two POST /prize .* after the upgrade of 1 node.*extra rows in prizes`,
+		migration: `ALTER TABLE prizes DROP CONSTRAINT prizes_pkey`,
+		edits: [][3]string{
+			{"compose.yaml", "replicas: 2", "replicas: 1"},
+			{"main.go", "var isTaken bool", `var isTaken bool
+				if _, err := tx.Exec(ctx, "LOCK prizes"); err != nil {
+					return err
+				}`},
+			{"check/data_test.go", "Storm:", "NoRollback: true, Storm:"},
+			{"check/data_test.go", `"kill"`, `"stall"`},
+			{"check/data_test.go", `"POST /orders?item=$value&price=25", "GET /orders"`, `"POST /prize"`},
+		}},
 	{name: "numbers are lost", want: `lost effect: after the upgrade, orders has lost "25"`,
 		migration: `UPDATE orders SET price = 0`},
 	{name: "migration can't be repeated", want: `(?s)already exists.*is killed after a commit`,

@@ -78,6 +78,16 @@ func migrate(ctx context.Context, db *pgxpool.Pool) error {
 	return nil
 }
 
+// awardPrize gives out the only prize. If two requests race, the primary key stops the second.
+func awardPrize(ctx context.Context, tx pgx.Tx) error {
+	var isTaken bool
+	if err := tx.QueryRow(ctx, `SELECT EXISTS (TABLE prizes)`).Scan(&isTaken); err != nil || isTaken {
+		return err
+	}
+	_, err := tx.Exec(ctx, `INSERT INTO prizes VALUES (1) ON CONFLICT DO NOTHING`)
+	return err
+}
+
 func serve(db *pgxpool.Pool) error {
 	http.HandleFunc("POST /orders", func(w http.ResponseWriter, r *http.Request) {
 		_, err := db.Exec(r.Context(), insert, r.FormValue("item"), r.FormValue("price"), os.Getenv("NEW_STATUS"))
@@ -87,6 +97,12 @@ func serve(db *pgxpool.Pool) error {
 	})
 	http.HandleFunc("PUT /price", func(w http.ResponseWriter, r *http.Request) {
 		if _, err := db.Exec(r.Context(), reprice, r.FormValue("price")); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+	http.HandleFunc("POST /prize", func(w http.ResponseWriter, r *http.Request) {
+		award := func(tx pgx.Tx) error { return awardPrize(r.Context(), tx) }
+		if err := pgx.BeginFunc(r.Context(), db, award); err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})

@@ -6,3 +6,4 @@ CREATE TABLE orders (
 	expires timestamptz NOT NULL DEFAULT now() + '30 days'
 );
 CREATE TABLE shipments (order_id bigint PRIMARY KEY, at timestamptz NOT NULL DEFAULT now());
+CREATE TABLE prizes (rank int PRIMARY KEY);
