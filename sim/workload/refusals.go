@@ -46,8 +46,7 @@ func checkRefusals(f *findings, ops []registerOperation) {
 			continue
 		}
 		f.add("false refusal", slices.Compact([]int{old.writer.ID, old.latest.ID, op.ID}),
-			"a swap of %s in %s was refused at %v, but %s", op.In.Old, op.In.Key, when(op.Return), why)
-		return
+			"a swap of %s in %s was refused at %v, but %s", wrongValue(op.In.Old), op.In.Key, when(op.Return), why)
 	}
 }
 
