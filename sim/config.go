@@ -28,7 +28,8 @@ func (s Strategy) String() string { return kernel.Strategy(s).String() }
 type Config struct {
 	// Runs is the number of worlds, each with its own seed. With 0 a test runs 32, and then goes on
 	// until it has taken about as many steps as fit into two seconds. It keeps to 32 under -short, and if it
-	// could notice more, for example because it counts its worlds.
+	// could notice more, for example because it counts its worlds. A world that an accepted failure ends
+	// early is replaced by another.
 	Runs int
 	// Seed and the test's name determine the seeds of the worlds. Any number will do.
 	Seed uint64

@@ -63,6 +63,7 @@ var otherOptions = map[string]string{
 	"Unaccept":        "it injects the faults that accepted files would withhold",
 	"Withheld":        "it leaves faults out",
 	"Waived":          "it lets the world go past a failure",
+	"FewestValues":    "it adds writes to the workload",
 	"Exact":           "it changes how long work takes",
 	"MaxSteps":        "it ends the world early",
 	"References":      "it only names the directory of a cache",

@@ -49,14 +49,12 @@ type working[C any] struct {
 	r       *run[C]
 	h       checker.History[call, names]
 	results map[string]int // by job, as last read
-	// known has the jobs whose failures the test accepts, so that nothing waits for them again.
-	known map[string]bool
 }
 
 func (l Jobs[C]) begin(r *run[C]) ending[C] {
 	r.need(l.Submit != nil && l.Results != nil && l.Redelivery >= 0, "Jobs", "Submit, Results and no negative Redelivery")
 	l.Redelivery = cmp.Or(l.Redelivery, 5*time.Minute)
-	j := &working[C]{Jobs: l, r: r, known: make(map[string]bool)}
+	j := &working[C]{Jobs: l, r: r}
 	anyKind := r.mix("jobs", "submit")
 	r.start(func(c *client[C]) func() {
 		return func() {
@@ -161,15 +159,22 @@ func (j *working[C]) accepted() []submission {
 
 func (j *working[C]) isDone(op submission) bool { return j.results[op.In.value] > 0 }
 
+// isNoted reports whether a job has a violation already. The run has gone on, so the test knows that one.
+func (j *working[C]) isNoted(op submission, property string) bool {
+	return j.r.verdict.of(&j.h).noted[subject{property, op.In.value}]
+}
+
 func (j *working[C]) missing() []submission {
-	return slices.DeleteFunc(j.accepted(), func(op submission) bool { return j.isDone(op) || j.known[op.In.value] })
+	return slices.DeleteFunc(j.accepted(), func(op submission) bool {
+		return j.isDone(op) || j.isNoted(op, lostJob) || j.isNoted(op, stuckJob)
+	})
 }
 
 func (j *working[C]) doubled() []submission {
 	if !j.ExactlyOnce {
 		return nil
 	}
-	return j.submissions(func(op submission) bool { return j.results[op.In.value] > 1 && !j.known[op.In.value] })
+	return j.submissions(func(op submission) bool { return j.results[op.In.value] > 1 && !j.isNoted(op, doubledJob) })
 }
 
 // judge judges the results that were read last, and reports whether they have no failures but known ones.
@@ -184,24 +189,12 @@ func (j *working[C]) judge() bool {
 			f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times",
 				doubledValue(op.In.value), when(op.Call), j.results[op.In.value])
 		}
-		return j.goesPast(doubled) && j.await() && j.judge() // the last wait has ended at the first of them
+		return !j.r.hasFailed() && j.await() && j.judge() // the last wait has ended at the first of them
 	}
-	missing := j.missing()
-	if len(missing) > 0 {
+	if missing := j.missing(); len(missing) > 0 {
 		j.explain(f, missing)
 	}
-	return j.goesPast(missing)
-}
-
-// goesPast reports the violations so far, which are about some jobs, and whether the test knows them all.
-func (j *working[C]) goesPast(jobs []submission) bool {
-	if j.r.hasFailed() {
-		return false
-	}
-	for _, op := range jobs {
-		j.known[op.In.value] = true
-	}
-	return true
+	return !j.r.hasFailed()
 }
 
 // explain tells lost jobs from stuck ones. Its last resort is a new job, which comes only now because it may wake a
@@ -301,8 +294,8 @@ func partition(jobs []submission, f func(submission) bool) (without, with []subm
 }
 
 // behindHalfOpen finds out whether some jobs wait for a half-open connection, such as the session of a worker that has
-// lost power while it held a lock. It ends all such connections.
-// If the first result then comes, it returns a clause that says so.
+// lost power while it held a lock. It ends all such connections. If the first result then comes, it returns a clause
+// that says so.
 func (j *working[C]) behindHalfOpen(jobs []submission) string {
 	ends := control.OfWorld(j.r.w).EndHalfOpen()
 	patience := func() time.Duration { return j.hasty(j.r.Recovery) }

@@ -248,10 +248,10 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 			}
 			if s.hasLearned { // its first failure may be listed by now, and the report must not replace that file
 				w.Outcome = s.host.Run(pool.Task{Case: w.Case})
-				s.last = w
-			}
-			if w.Failure == nil {
-				continue
+				if w.Failure == nil {
+					continue
+				}
+				s.last, doubtful = w, accept.Resembles(w.Outcome)
 			}
 		}
 		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
