@@ -13,7 +13,10 @@ import (
 // about a minute.
 func histories(t *testing.T) int {
 	text := os.Getenv("TERRELLA_CHECKER_HISTORIES")
-	if text == "" {
+	switch {
+	case text == "" && testing.Short():
+		return 2000
+	case text == "":
 		return 4000
 	}
 	n, err := strconv.Atoi(text)

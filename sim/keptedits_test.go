@@ -46,6 +46,9 @@ func asSchema1(f *plan.File) { f.Schema, f.Call, f.PlanHash, f.Met, f.Rarity = 1
 
 // An edit that fixes nothing does not make a kept failure pass. A fix does, with its evidence.
 func TestKeptFailuresPassOnlyIfFixed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs thousands of variations")
+	}
 	for _, tt := range []struct {
 		test, want string
 		old        bool // a file of schema 1 does as well
@@ -56,9 +59,6 @@ func TestKeptFailuresPassOnlyIfFixed(t *testing.T) {
 		{"TestRetry", `names a failpoint that no run reaches; the failpoints are ["queue/retry"]`, true},
 	} {
 		t.Run(tt.test, func(t *testing.T) {
-			if testing.Short() && tt.old {
-				t.Skip("long: it runs thousands of variations")
-			}
 			name := keepQuickly(t, tt.test)
 			names := []string{name}
 			if tt.old {

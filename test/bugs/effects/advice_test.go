@@ -66,6 +66,7 @@ func TestCashier(t *testing.T) {
 }
 
 func TestAdviceHasAllEntriesAtOnce(t *testing.T) {
+	long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}

@@ -276,6 +276,7 @@ func TestWhichFurtherWritesAreUnchecked(t *testing.T) {
 }
 
 func TestStateThatOmitsAServer(t *testing.T) {
+	long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}

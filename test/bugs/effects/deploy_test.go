@@ -172,6 +172,7 @@ func onlyDeploy(t *testing.T) {
 
 // Each release sells the last item once. The old one looks for a status that the new one no longer writes.
 func TestReleaseThatOverlooksAnOrderOfTheOther(t *testing.T) {
+	long(t)
 	onlyDeploy(t)
 	selling := func(db *database, status string, sold ...string) func(context.Context, *sim.Node) error {
 		return func(ctx context.Context, _ *sim.Node) error {

@@ -88,6 +88,7 @@ func TestFormThatRedirectsTooEarly(t *testing.T) {
 // The form shows itself again after an error, so the GET request has no id to ask for. The page after a success depends
 // on a later call, which a fault may hit.
 func TestPagesAfterAFormAreNotItsResponse(t *testing.T) {
+	long(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}

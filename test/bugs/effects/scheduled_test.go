@@ -155,6 +155,7 @@ func TestKillAfterAWriteThatOnlyRecoveryMakes(t *testing.T) {
 // The job first runs between the two requests of a serial order, and so ships more orders if both come at once. The
 // serial order catches up a quarter of an hour later.
 func TestJobThatIsAheadIsNoDuplicate(t *testing.T) {
+	long(t)
 	shop{storm: sim.Storm{Kinds: []string{"stall"}}, leader: func(db *database) error {
 		for time.Sleep(200 * time.Second); ; time.Sleep(15 * time.Minute) {
 			shipWhenOld(0, true)(db)
@@ -189,6 +190,7 @@ func TestCleanupIsNoRepair(t *testing.T) {
 
 // A row of sample data expires, and the job that deletes it may miss a run. But a request must not delete another earlier row.
 func TestEarlierRowsThatExpire(t *testing.T) {
+	long(t)
 	expiring := func(wipes bool) shop {
 		s := shop{every: time.Hour, audit: []string{"session", "contract"}, storm: sim.Storm{Kinds: []string{"kill", "resets"}}}
 		s.work = func(db *database) { db.do(func(d *data) { d.Audit = slices.DeleteFunc(d.Audit, isSession) }) }
