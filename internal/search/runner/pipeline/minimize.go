@@ -101,7 +101,7 @@ func (v *investigation) minimize(r Result) Reduction {
 	smaller := m.shrink(start)
 	if m.unaccepts && smaller.outcome != nil {
 		switch files := m.knownIn(smaller.outcome); {
-		case len(smaller.outcome.Detail().Begun) == 0, slices.Contains(files, faultless): // a fault may only provide luck
+		case len(smaller.outcome.Detail().Begun) == 0, slices.Contains(files, faultless): // a fault may be only luck
 			return Reduction{acceptedBy: faultless}
 		case files != nil: // it has slipped to a known failure that needs a fault, so it has to keep clear of those
 			m.unaccepts = false
