@@ -62,7 +62,7 @@ func TestWorkersGiveNodesTheVariablesThatTheTestSets(t *testing.T) {
 
 func TestWorldIsRepeatedInANewProcess(t *testing.T) {
 	if testing.Short() {
-		t.Skip("long: it searches for the cause of three differences")
+		t.Skip("long: it runs three whole tests in other processes")
 	}
 	const differs = "gives another world in a new process"
 	out, ok := runElsewhere(t, "TestReadsItsRealProcess")

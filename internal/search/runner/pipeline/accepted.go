@@ -26,8 +26,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		return at
 	}
 	first, found := r.First.Failure, smallest.Failure.With(cause)
-	var nearest, others []string                        // notes on files with the same class of fault, and on the rest
-	for name, known := range accept.Failures(r.First) { // minimizing may have run without them
+	var notesOnClass, otherNotes []string
+	// Only the first run is sure to list the files, since minimizing may have run without them.
+	for name, known := range accept.Failures(r.First) {
 		if known.Cause == nil { // minimizing has looked whether the failure needs a fault
 			continue
 		}
@@ -41,15 +42,16 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		switch note := outside.Lines(whyNotAccepted(name, known, first, found)); {
 		case note == "":
 		case known.Cause.Class == cause.Class:
-			nearest = append(nearest, note)
+			notesOnClass = append(notesOnClass, note)
 		default:
-			others = append(others, note)
+			otherNotes = append(otherNotes, note)
 		}
 	}
-	if nearest == nil { // otherwise they say enough, since a race may have a file for each class
-		nearest = others
+	// A known race may have a file for each class of fault, and those of this class say enough.
+	at.notes = append(at.notes, notesOnClass...)
+	if notesOnClass == nil {
+		at.notes = append(at.notes, otherNotes...)
 	}
-	at.notes = append(at.notes, nearest...)
 	return at
 }
 

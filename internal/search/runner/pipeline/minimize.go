@@ -100,8 +100,11 @@ func (v *investigation) minimize(r Result) Reduction {
 	}
 	smaller := m.shrink(start)
 	if m.unaccepts && smaller.outcome != nil {
-		switch files := m.knownIn(smaller.outcome); {
-		case len(smaller.outcome.Detail().Begun) == 0, slices.Contains(files, faultless): // a fault may be only luck
+		if len(smaller.outcome.Detail().Begun) == 0 {
+			return Reduction{acceptedBy: faultless}
+		}
+		switch files := m.filesCovering(smaller.outcome); {
+		case slices.Contains(files, faultless): // it has kept a fault that only provides the luck
 			return Reduction{acceptedBy: faultless}
 		case files != nil: // it has slipped to a known failure that needs a fault, so it has to keep clear of those
 			m.unaccepts = false
@@ -130,13 +133,16 @@ func (m *minimizer) findHaste(start plan.Case) bool {
 	return true
 }
 
-// knownIn returns the files that cover the failures of a run, or nil if it has one that is not known.
-func (m *minimizer) knownIn(smaller *pool.Outcome) (files []string) {
+// filesCovering returns the known files that the failures of a run belong to, or nil if it has a new failure.
+func (m *minimizer) filesCovering(smaller *pool.Outcome) (files []string) {
 	c := smaller.Case
 	c.Haste = plan.Haste{}
 	o := m.Host.Run(pool.Task{Case: c})
+	if o.Failure != nil {
+		return nil
+	}
 	for _, a := range o.Accepted {
-		if a.Occurred && o.Failure == nil {
+		if a.Occurred {
 			files = append(files, a.Name)
 		}
 	}
