@@ -87,15 +87,8 @@ func (l Bank[C]) begin(r *run[C]) ending[C] {
 		})
 		f, ops := r.verdict.of(&h), h.Operations()
 		for _, op := range ops {
-			if op.In.Kind != checker.Read || op.Outcome != checker.OutcomeOK {
-				continue
-			}
-			found := fmt.Sprintf("a read at %v finds %v", when(op.Return), op.Out)
-			if got, want := total(op.Out), total(l.Accounts); got != want {
-				f.add("wrong total", []int{op.ID}, "%s, which is %d in all; want %d", found, got, want)
-			}
-			if slices.ContainsFunc(slices.Collect(maps.Values(op.Out)), func(n int64) bool { return n < 0 }) {
-				f.add("negative balance", []int{op.ID}, "%s", found)
+			if op.In.Kind == checker.Read && op.Outcome == checker.OutcomeOK {
+				l.checkRead(f, op)
 			}
 		}
 		l.checkFinal(f, ops, r.Servers, final)
@@ -158,6 +151,20 @@ const (
 	mostSums = 1 << 12
 )
 
+// checkRead checks the balances of a read that has succeeded.
+func (l Bank[C]) checkRead(f *findings, op bankOp) {
+	const found = "a read at %v finds %v"
+	if got, want := total(op.Out), total(l.Accounts); got != want {
+		f.addAbout(fmt.Sprint("total ", got), "wrong total", []int{op.ID}, found+", which is %d in all; want %d",
+			when(op.Return), op.Out, got, want)
+	}
+	for _, a := range slices.Sorted(maps.Keys(op.Out)) {
+		if op.Out[a] < 0 {
+			f.addAbout("account "+a, "negative balance", []int{op.ID}, found, when(op.Return), op.Out)
+		}
+	}
+}
+
 // checkFinal compares the final balances with each other, and with the transfers.
 func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final []balances) {
 	if final == nil {
@@ -165,9 +172,8 @@ func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final [
 	}
 	for i, found := range final {
 		if !maps.Equal(found, final[0]) {
-			f.add(replicasDiffer, nil, "after the faults ended, %s has %v, but %s has %v",
+			f.addAbout("server "+servers[i], replicasDiffer, nil, "after the faults ended, %s has %v, but %s has %v",
 				servers[0], final[0], servers[i], found)
-			return
 		}
 	}
 	certain, unsure := maps.Clone(l.Accounts), make(map[string][]int64)
@@ -183,23 +189,36 @@ func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final [
 		}
 	}
 	for _, a := range slices.Sorted(maps.Keys(l.Accounts)) {
-		found, least, most := final[0][a], certain[a], certain[a]
-		for _, amount := range unsure[a] {
-			least, most = least+min(amount, 0), most+max(amount, 0)
+		// A balance that is right on any server only differs between replicas.
+		if slices.ContainsFunc(final, func(b balances) bool { return canReach(b[a]-certain[a], unsure[a]) }) {
+			continue
 		}
-		if found < least || found > most {
-			f.add(wrongBalance, nil, "account %s has %d after the faults ended, but its transfers only allow %d to %d",
-				a, found, least, most)
-		} else if !canReach(found-certain[a], unsure[a]) {
-			f.add(wrongBalance, nil, "account %s has %d after the faults ended, but the successful transfers leave %d, "+
+		const has = "account %s has %d after the faults ended, but "
+		found := final[0][a]
+		if least, most := bounds(certain[a], unsure[a]); found < least || found > most {
+			f.addAbout("account "+a, wrongBalance, nil, has+"its transfers only allow %d to %d", a, found, least, most)
+		} else {
+			f.addAbout("account "+a, wrongBalance, nil, has+"the successful transfers leave %d, "+
 				"and no combination of the %d with an unknown outcome explains the difference",
 				a, found, certain[a], len(unsure[a]))
 		}
 	}
 }
 
+// bounds returns the least and the most that some of the amounts can make of a balance.
+func bounds(balance int64, amounts []int64) (least, most int64) {
+	least, most = balance, balance
+	for _, amount := range amounts {
+		least, most = least+min(amount, 0), most+max(amount, 0)
+	}
+	return least, most
+}
+
 // canReach reports whether some of the amounts may add up to a sum. If there are too many sums to list, they may.
 func canReach(sum int64, amounts []int64) bool {
+	if least, most := bounds(0, amounts); sum < least || sum > most {
+		return false
+	}
 	sums := []int64{0}
 	for _, amount := range amounts {
 		if slices.Contains(sums, sum) || len(sums) > mostSums {

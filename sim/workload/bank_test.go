@@ -18,7 +18,7 @@ func TestBalanceBetweenThePossibleOnes(t *testing.T) {
 		var f findings
 		bank.checkFinal(&f, ops, []string{"a"}, []balances{{"x": 20 - y, "y": y}})
 		possible := y == 7 || y == 10 || y == 12 || y == 15
-		if wrong := len(f.list) == 1 && f.list[0].property == "wrong balance"; wrong == possible {
+		if wrong := f.noted[subject{wrongBalance, "account y"}]; wrong == possible {
 			t.Errorf("a balance of %d: got %v; it is possible: %v", y, f.list, possible)
 		}
 	}

@@ -47,7 +47,12 @@ func (r wrongRecord) String() string { return records{Record(r)}.String() }
 
 // add notes a violation. Without suspects, the report follows the value that it is about.
 func (f *findings) add(property string, suspects []int, format string, args ...any) {
-	v := violation{property: property, suspects: suspects}
+	f.addAbout("", property, suspects, format, args...)
+}
+
+// addAbout is add for a violation that is about something else than a written value, such as an account.
+func (f *findings) addAbout(about, property string, suspects []int, format string, args ...any) {
+	v := violation{property: property, suspects: suspects, problem: trace.Problem{Subject: about}}
 	for _, arg := range args {
 		switch value := arg.(type) {
 		case lostValue:
@@ -72,7 +77,7 @@ func (f *findings) add(property string, suspects []int, format string, args ...a
 }
 
 func (v *violation) subject() subject {
-	return subject{v.property, strings.Join(v.problem.Values, " ")}
+	return subject{v.property, cmp.Or(v.problem.Subject, strings.Join(v.problem.Values, " "))}
 }
 
 // excused returns the indexes of the lost values that no known failure covers, if the excuses suffice for them.

@@ -1,8 +1,10 @@
 package workload_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +17,6 @@ import (
 func runWithKnownLoss(t *testing.T, expect string, load func(isDropped func(string) bool) workload.Workload[*conn]) {
 	sim.Config{Runs: 4, Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
 		w.Accept("value-3 was acknowledged", "it is planted")
-		w.Accept("value-3 at offset 2 (append", "it is planted")
 		system := newStore(w, "").system()
 		system.Clients = 1
 		workload.Run(w, system, load(func(value string) bool {
@@ -72,4 +73,48 @@ func TestLogBesideKnownLoss(t *testing.T) {
 	}
 	t.Run("alone", func(t *testing.T) { runWithKnownLoss(t, "", load) })
 	t.Run("with another loss", func(t *testing.T) { runWithKnownLoss(t, "^lost write: value-5 ", load) })
+}
+
+// Watches have to be judged although the store has a known bug, but not blamed for that bug.
+func TestWatchBesideKnownBugOfStore(t *testing.T) {
+	for knownBug, properties := range map[string][]string{
+		"drops a write":         {"lost write"},
+		"reads an old revision": {"revision goes back", "phantom value", "lost write", "replicas differ"},
+		"forgets to count":      {"revision reused", "lost write", "replicas differ"},
+	} {
+		for bug, expect := range map[string]string{"": "", "skips a put": "^watch misses an event: "} {
+			t.Run(knownBug+"/"+cmp.Or(bug, "alone"), func(t *testing.T) {
+				sim.Config{Runs: 4, Planted: bug != "", Expect: expect}.Test(t, func(w *sim.World) {
+					for _, property := range properties {
+						w.Accept(property, "it is planted")
+					}
+					s := newStore(w, bug)
+					s.knownBug = knownBug
+					workload.Run(w, s.system(), watch(s)...)
+				})
+			})
+		}
+	}
+}
+
+func TestBankBesideKnownWrongTotal(t *testing.T) {
+	for expect, totals := range map[string][]int64{"": {19, 19}, "^wrong total: .* which is 18 in all": {19, 18}} {
+		t.Run(fmt.Sprint(totals), func(t *testing.T) {
+			sim.Config{Runs: 4, Planted: expect != "", Expect: expect}.Test(t, func(w *sim.World) {
+				w.Accept("which is 19 in all", "it is planted")
+				s := newStore(w, "")
+				load, left := bank(s)[0].(workload.Bank[*conn]), totals
+				read := load.Read
+				load.Read = func(ctx context.Context, c *conn) (map[string]int64, error) {
+					if len(left) == 0 {
+						return read(ctx, c)
+					}
+					found := map[string]int64{"x": left[0]}
+					left = left[1:]
+					return found, nil
+				}
+				workload.Run(w, s.system(), load)
+			})
+		})
+	}
 }

@@ -198,9 +198,11 @@ func checkLog(f *findings, ops []logOp) {
 		}
 		first, _ := slices.BinarySearch(offsets, op.In.number)
 		for i, at := 0, first; ordered && i < len(op.Out); at++ {
-			if due := byOffset[offsets[at]]; due.Offset == op.Out[i].Offset {
+			switch due := byOffset[offsets[at]]; {
+			case due.Offset == op.Out[i].Offset:
 				i++
-			} else {
+			case f.noted[subject{lostWrite, due.Value}]: // no read could have returned it
+			default:
 				f.add("read skips a record", []int{due.op.ID, op.ID}, "%v (%s) is left out by %v, which returns %v",
 					wrongRecord(due.Record), where(due), op.In, op.Out)
 			}

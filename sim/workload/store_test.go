@@ -17,8 +17,8 @@ import (
 // A store is three servers around state that survives everything. A request is a function, and its number goes
 // over the network. So storms lose requests and answers, and some requests take effect after their time-out.
 type store struct {
-	w   *sim.World
-	bug string
+	w             *sim.World
+	bug, knownBug string
 
 	mu       sync.Mutex
 	requests []func()
@@ -37,7 +37,7 @@ func newStore(w *sim.World, bug string) *store {
 
 // strikes reports whether a bug is planted, and has its turn: each fifth time.
 func (s *store) strikes(bug string) bool {
-	if s.bug != bug {
+	if s.bug != bug && s.knownBug != bug {
 		return false
 	}
 	s.chances++

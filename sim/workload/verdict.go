@@ -65,7 +65,7 @@ func (v *verdict) report(w *sim.World) (failsTest bool) {
 				v.tell(w, f.history, bad)
 				told = append(told, bad.property)
 			}
-			if bad.problem.Values == nil { // the next check may find more
+			if bad.subject().value == "" { // the next check may find more
 				delete(f.noted, bad.subject())
 			}
 			bad.reported = true

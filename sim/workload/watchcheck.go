@@ -13,11 +13,6 @@ type watchOp = checker.Operation[call, revised]
 
 const missesDelete = "watch misses a delete"
 
-// storeProperties are those of a Watch that are about the store, and not about its watches.
-var storeProperties = []string{
-	"revision goes back", "revision reused", "write applied twice", lostWrite, replicasDiffer, phantomValue,
-}
-
 // A change is a put or delete whose revision is known, from its answer or from a watch.
 type change struct {
 	Event
@@ -35,6 +30,11 @@ func describe(e Event) string {
 	return fmt.Sprintf("%s in %s at revision %d", e.Value, e.Key, e.Revision)
 }
 
+// about names an event among the violations of one property.
+func about(e Event) string { return cmp.Or(e.Value, aboutRevision(e.Revision)) }
+
+func aboutRevision(revision int64) string { return fmt.Sprint("revision ", revision) }
+
 // A watchCheck judges the history of a Watch.
 type watchCheck struct {
 	*findings
@@ -44,12 +44,39 @@ type watchCheck struct {
 	byRevision map[int64]change
 	byValue    map[string]change
 	revisions  []int64 // sorted keys of byRevision
+	// damaged has the revisions at which the store itself is wrong. Watches can't be right about those.
+	damaged map[revisionRange]bool
+}
+
+// A revisionRange includes both of its ends.
+type revisionRange struct{ first, last int64 }
+
+// blameStore notes a violation of the store that concerns an event.
+func (c *watchCheck) blameStore(e Event, property string, suspects []int, format string, args ...any) {
+	c.damaged[revisionRange{e.Revision, e.Revision}] = true
+	c.addAbout(about(e), property, suspects, format, args...)
+}
+
+// blameWatch notes a violation of a watch that concerns an event, unless the store is to blame.
+func (c *watchCheck) blameWatch(e Event, property string, suspects []int, format string, args ...any) {
+	if !c.isDamaged(e.Revision) {
+		c.addAbout(about(e), property, suspects, format, args...)
+	}
+}
+
+func (c *watchCheck) isDamaged(revision int64) bool {
+	for r := range c.damaged {
+		if r.first <= revision && revision <= r.last {
+			return true
+		}
+	}
+	return false
 }
 
 // checkWatches judges a history. Revisions come first: if the store gives them out wrongly, watches look wrong too.
 func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	c := &watchCheck{findings: f, puts: writesOf(ops, "put"), deletes: make(map[string][]*watchOp),
-		byRevision: make(map[int64]change), byValue: make(map[string]change)}
+		byRevision: make(map[int64]change), byValue: make(map[string]change), damaged: make(map[revisionRange]bool)}
 	height := func(op *watchOp) int64 {
 		if op.In.kind == "read" {
 			return cmp.Or(op.Out.revision, -1) // a store that has forgotten everything is at revision 0
@@ -58,7 +85,8 @@ func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	}
 	inTimeOrder(ops, height, func(earlier, later *watchOp) {
 		if later.Out.revision < earlier.Out.revision {
-			f.add("revision goes back", []int{earlier.ID, later.ID},
+			c.damaged[revisionRange{later.Out.revision, earlier.Out.revision}] = true
+			f.addAbout(aboutRevision(earlier.Out.revision), "revision goes back", []int{earlier.ID, later.ID},
 				"%v got revision %d at %v, after %v had got %d at %v", later.In, later.Out.revision, when(later.Return),
 				earlier.In, earlier.Out.revision, when(earlier.Return))
 		}
@@ -89,16 +117,13 @@ func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	c.revisions = slices.Sorted(maps.Keys(c.byRevision))
 	c.checkReads(ops)
 	c.checkDeletes(ops)
-	if slices.ContainsFunc(f.list, func(v violation) bool { return slices.Contains(storeProperties, v.property) }) {
-		return // there is no one history that watches could be compared with
-	}
 	for _, s := range streams {
 		c.checkStream(s.events, opOf[s])
 	}
 	// A world is reported by its first violation, and this is the mildest.
-	if i := slices.IndexFunc(f.list, func(v violation) bool { return v.property == missesDelete }); i >= 0 {
-		f.list = slices.Concat(f.list[:i], f.list[i+1:], f.list[i:i+1])
-	}
+	isMild := func(v violation) bool { return v.property == missesDelete }
+	mild := slices.DeleteFunc(slices.Clone(f.list), func(v violation) bool { return !isMild(v) })
+	f.list = append(slices.DeleteFunc(f.list, isMild), mild...)
 }
 
 // learn adds a change to the known ones.
@@ -106,12 +131,13 @@ func (c *watchCheck) learn(now change) {
 	if first, ok := c.byValue[now.Value]; !ok {
 		c.byValue[now.Value] = now
 	} else if now.Value != "" && first.Revision != now.Revision {
-		c.add("write applied twice", []int{first.op.ID, now.op.ID}, "there is %v, and %v", first, now)
+		c.damaged[revisionRange{first.Revision, first.Revision}] = true
+		c.blameStore(now.Event, "write applied twice", []int{first.op.ID, now.op.ID}, "there is %v, and %v", first, now)
 	}
 	if first, ok := c.byRevision[now.Revision]; !ok {
 		c.byRevision[now.Revision] = now
 	} else if first.Event != now.Event || now.op.In.kind != "watch" {
-		c.add("revision reused", []int{first.op.ID, now.op.ID}, "there is %v, and %v", first, now)
+		c.blameStore(now.Event, "revision reused", []int{first.op.ID, now.op.ID}, "there is %v, and %v", first, now)
 	}
 }
 
@@ -121,7 +147,7 @@ func (c *watchCheck) checkMade(e Event, seen *watchOp) {
 		checkWritten(c.findings, c.puts, e.Value, seen.In.server)
 	}
 	if put := c.puts[e.Value]; put != nil && put.In.key != e.Key || e.Value == "" && len(c.deletes[e.Key]) == 0 {
-		c.add(phantomValue, []int{seen.ID}, "%v finds %s, but nobody made that change", seen.In, describe(e))
+		c.blameStore(e, phantomValue, []int{seen.ID}, "%v finds %s, but nobody made that change", seen.In, describe(e))
 	}
 }
 
@@ -146,8 +172,8 @@ func (c *watchCheck) checkReads(ops []watchOp) {
 			}
 		}
 		lacks := func(last change, found string) {
-			c.add(lostWrite, []int{last.op.ID, read.ID}, "there is %v, but %v finds %s at revision %d",
-				last, read.In, found, read.Out.revision)
+			c.blameStore(last.Event, lostWrite, []int{last.op.ID, read.ID},
+				"there is %v, but %v finds %s at revision %d", last, read.In, found, read.Out.revision)
 		}
 		for _, key := range slices.Sorted(maps.Keys(read.Out.values)) {
 			value := read.Out.values[key]
@@ -160,8 +186,8 @@ func (c *watchCheck) checkReads(ops []watchOp) {
 			if found, known := c.byValue[value]; ok && known && found.Revision < last.Revision {
 				lacks(last, value)
 			} else if known && value != "" && found.Revision > read.Out.revision {
-				c.add(phantomValue, []int{found.op.ID, read.ID}, "there is %v, but %v finds that value at revision %d",
-					found, read.In, read.Out.revision)
+				c.blameStore(found.Event, phantomValue, []int{found.op.ID, read.ID},
+					"there is %v, but %v finds that value at revision %d", found, read.In, read.Out.revision)
 			}
 		}
 		for _, key := range slices.Sorted(maps.Keys(state)) {
@@ -174,7 +200,8 @@ func (c *watchCheck) checkReads(ops []watchOp) {
 		}
 		if first := reads[max(i-1, 0)]; first.Out.revision == read.Out.revision &&
 			!maps.Equal(first.Out.values, read.Out.values) {
-			c.add(replicasDiffer, []int{first.ID, read.ID}, "at revision %d, %v finds %v, and %v finds %v",
+			c.blameStore(Event{Revision: read.Out.revision}, replicasDiffer, []int{first.ID, read.ID},
+				"at revision %d, %v finds %v, and %v finds %v",
 				read.Out.revision, first.In, first.Out.values, read.In, read.Out.values)
 		}
 	}
@@ -186,8 +213,8 @@ func (c *watchCheck) checkDeletes(ops []watchOp) {
 	for _, revision := range c.revisions {
 		if known := c.byRevision[revision]; known.Value == "" {
 			if count[known.Key]++; count[known.Key] > len(c.deletes[known.Key]) {
-				c.add(phantomValue, []int{known.op.ID}, "there is %v, but that key was deleted at most %d times",
-					known, len(c.deletes[known.Key]))
+				c.blameStore(known.Event, phantomValue, []int{known.op.ID},
+					"there is %v, but that key was deleted at most %d times", known, len(c.deletes[known.Key]))
 			}
 		}
 	}
@@ -199,7 +226,8 @@ func (c *watchCheck) checkDeletes(ops []watchOp) {
 			puts[op.In.key] = append(puts[op.In.key], op)
 		case op.In.kind == "delete" && op.Out.revision == 0:
 			if put := c.survivor(puts[op.In.key], op); put != nil {
-				c.add(lostWrite, []int{put.ID, op.ID}, "%v was acknowledged at %v, but %v finds no such key at %v",
+				c.blameStore(Event{put.Out.revision, put.In.key, put.In.value}, lostWrite, []int{put.ID, op.ID},
+					"%v was acknowledged at %v, but %v finds no such key at %v",
 					put.In, when(put.Return), op.In, when(op.Return))
 			}
 		}
@@ -236,13 +264,14 @@ func (c *watchCheck) checkStream(events []Event, op *watchOp) {
 		}
 		switch {
 		case e.Revision <= last:
-			c.add("watch goes back", []int{op.ID}, "%s is delivered by %s after revision %d", describe(e), watch, last)
+			c.blameWatch(e, "watch goes back", []int{op.ID}, "%s is delivered by %s after revision %d",
+				describe(e), watch, last)
 		case e.Revision < op.In.number:
-			c.add("watch begins too early", []int{op.ID}, "%s is delivered by %s which begins later",
+			c.blameWatch(e, "watch begins too early", []int{op.ID}, "%s is delivered by %s which begins later",
 				describe(e), watch)
 		case e.Revision <= notice:
-			c.add("progress overtakes an event", []int{op.ID}, "%s is delivered by %s after a notice of revision %d",
-				describe(e), watch, notice)
+			c.blameWatch(e, "progress overtakes an event", []int{op.ID},
+				"%s is delivered by %s after a notice of revision %d", describe(e), watch, notice)
 		}
 		last, delivered[e.Revision] = max(last, e.Revision), true
 	}
@@ -253,19 +282,19 @@ func (c *watchCheck) checkStream(events []Event, op *watchOp) {
 			missed = append(missed, due)
 		} else if revision > last {
 			if revision <= notice { // the watch ended before the event could follow
-				c.add("progress overtakes an event", []int{due.op.ID, op.ID},
+				c.blameWatch(due.Event, "progress overtakes an event", []int{due.op.ID, op.ID},
 					"%s is not delivered by %s before a notice of revision %d", describe(due.Event), watch, notice)
 			}
 			break
 		}
 	}
-	if len(missed) == 0 {
-		return
-	}
+	missed = slices.DeleteFunc(missed, func(due change) bool { return c.isDamaged(due.Revision) })
 	property := missesDelete
 	if slices.ContainsFunc(missed, func(due change) bool { return due.Value != "" }) {
 		property = "watch misses an event"
 	}
-	c.add(property, []int{missed[0].op.ID, op.ID}, "%s skips %s, and continues to revision %d (missed events: %d)",
-		watch, describe(missed[0].Event), last, len(missed))
+	for _, due := range missed {
+		c.blameWatch(due.Event, property, []int{due.op.ID, op.ID},
+			"%s skips %s, and continues to revision %d (missed events: %d)", watch, describe(due.Event), last, len(missed))
+	}
 }

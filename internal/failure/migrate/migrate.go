@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/failure/plan"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
 
@@ -57,10 +58,32 @@ func DecodeFailure(data []byte) (*plan.File, error) {
 		}
 	}
 	f.Message, f.Signature = Message(f.Property, f.Message, f.Signature)
+	if hasWordsForValue(f) {
+		f.Signature = append(f.Signature, samebug.WrongValue)
+	}
 	if f.Original != nil {
 		f.Original.Message, _ = Message(f.Property, f.Original.Message, nil)
 	}
 	return f, nil
+}
+
+// aboutValues are the properties of workloads whose signatures had the words of their messages, up to release 6243aa2f.
+var aboutValues = []string{
+	"lost write", "phantom value", "replicas differ",
+	"offset reused", "read skips a record", "wrong order",
+	"token goes back", "token reused", "two holders",
+	"negative balance", "wrong balance", "wrong total",
+	"progress overtakes an event", "revision goes back", "revision reused", "write applied twice",
+	"watch begins too early", "watch goes back", "watch misses a delete", "watch misses an event",
+}
+
+// hasWordsForValue reports whether a failure may be of such a property. Its words have to stay, since a check of the
+// user's may have the same name.
+func hasWordsForValue(f *plan.File) bool {
+	if !slices.Contains(aboutValues, f.Property) || f.Wrong != "" {
+		return false
+	}
+	return len(f.Signature) == 1 && f.Signature[0] != samebug.WrongValue
 }
 
 // hasOnlyPowerFailure reports whether that is the one fault of a failure. Sweeps and the minimizer

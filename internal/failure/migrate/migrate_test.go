@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 )
 
@@ -29,6 +30,22 @@ func TestSignatureWithoutWordsStays(t *testing.T) {
 	const message = "a was acknowledged at 1s, and no server has it after healing (1 of 2 are lost)"
 	if _, signature := Message("lost write", message, []string{"lost"}); !slices.Equal(signature, []string{"lost"}) {
 		t.Errorf("the signature is %q", signature)
+	}
+}
+
+func TestWordsOfWorkloadCoverItsValue(t *testing.T) {
+	const words = "value-# and value-# both got token # for lock-#"
+	f, err := DecodeFailure([]byte(`{"schema": 2, "test": "TestA", "plan": {"seed": "0x1"}, "property": "token reused",
+		"message": "value-1 and value-2 both got token 3 for lock-1", "signature": ["` + words + `"]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]bool{samebug.WrongValue: true, words: true, "other words": false} {
+		today := results.FailureIn(f)
+		today.Signature = []string{line}
+		if got := samebug.CoversSymptom(results.FailureIn(f), today); got != want {
+			t.Errorf("it covers the signature %q: %t", line, got)
+		}
 	}
 }
 

@@ -43,6 +43,8 @@ func Reproduces(a, b *results.Failure) bool {
 		return len(a.Signature) == 0 || slices.Contains(b.Signature, a.Signature[0])
 	case a.Wrong != "":
 		return true
+	case slices.Contains(a.Signature, WrongValue):
+		return slices.Contains(b.Signature, WrongValue)
 	case !multiline(a.Message):
 		return similar(a.Message, b.Message) || slices.Equal(Signature(a.Message), Signature(b.Message))
 	case len(a.Signature) == 0 || len(b.Signature) == 0: // no check has failed, as in a data race

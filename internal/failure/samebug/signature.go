@@ -16,6 +16,9 @@ var (
 	compound = regexp.MustCompile(`(\B[-+])?#([-+.:/]+#)*`)
 )
 
+// WrongValue is the signature of a check that names its value as data, unless that value is missing or doubled.
+const WrongValue = "(a wrong value)"
+
 // Signature returns the distinct lines of a message without what usually varies between the failures
 // of one bug: numbers, generated ids, single letters such as the names of replicas, and the length of a
 // list. For example, "orders [order-7, order-12] are missing on b" becomes "orders order-# are missing

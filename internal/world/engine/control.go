@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/build/reexec"
 	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/runner"
 	"github.com/terrella-go/terrella/internal/stack/container"
 	"github.com/terrella-go/terrella/internal/world/api"
@@ -158,10 +159,17 @@ func (c worldControl) Knows(property, message string, problem trace.Problem) boo
 }
 
 func failureOfProperty(property, message string, problem trace.Problem) *failure {
-	return &failure{
+	f := &failure{
 		Failure: results.Failure{Property: property, Message: unlabelled(message), Site: place.Caller()},
 		problem: problem,
 	}
+	if problem.Subject != "" {
+		f.named = []string{problem.Subject}
+	}
+	if f.named != nil || problem.Values != nil { // the words vary with the operation that has shown the value
+		f.gist = cmp.Or(string(problem.Wrong), samebug.WrongValue)
+	}
+	return f
 }
 
 func (c worldControl) NoteAction(name string, err error) {

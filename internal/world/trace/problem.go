@@ -8,6 +8,8 @@ type Problem struct {
 	Wrong Wrong `json:"wrong,omitempty"`
 	// Values are those that it is wrong with, such as the ids of orders.
 	Values []string `json:"values,omitempty"`
+	// Subject tells the violations of one property apart, if they have no value that a report could follow.
+	Subject string `json:"-"`
 	// Server is the node of a database, and Transaction its id of the one that has broken an invariant.
 	Server      string `json:"server,omitempty"`
 	Transaction string `json:"transaction,omitempty"`
