@@ -222,10 +222,18 @@ func (b Bug) suffices(p pool.Pool, t pool.Task, o *pool.Outcome, after time.Dura
 	if len(needed) == len(d.Case.Faults) {
 		return true
 	}
-	t = unobserved(t)
-	t.Given, t.Faults = true, needed
+	t = asPlanned(unobserved(t), d.Case)
+	t.Faults = needed
 	fewer := pool.Run(p, t)
 	return fewer != nil && samebug.CoversSymptom(b.Failure, fewer.Failure)
+}
+
+// asPlanned returns a task with the faults and operations that its run has drawn. An experiment with other faults would
+// draw other operations, and a seed has to get the verdict of its plan.
+func asPlanned(t pool.Task, drawn plan.Case) pool.Task {
+	t.Given, t.Faults = true, drawn.Faults
+	t.Chosen, t.Ops = drawn.Chosen, drawn.Ops
+	return t
 }
 
 // Exceeds reports whether the last run has the failure of a file, but names a value that the file does not cover.

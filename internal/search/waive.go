@@ -82,9 +82,8 @@ func (b Bug) waiverFor(p pool.Pool, t pool.Task, o *pool.Outcome) (_ results.Wai
 		return w, false
 	}
 	// The bug may have named each of these values by chance. But chance does not name the same one in every schedule.
-	t.Given, t.Faults = true, d.Case.Faults
-	t.Chosen, t.Ops = d.Case.Chosen, d.Case.Ops // a seed has to get the verdict of its plan
-	if caused := b.Twins.causedByFaults(p, unobserved(t), named.Without(w.Words)); len(caused) > 0 {
+	t = asPlanned(unobserved(t), d.Case)
+	if caused := b.Twins.causedByFaults(p, t, named.Without(w.Words)); len(caused) > 0 {
 		w.Only = named.Without(caused).With(w.Words)
 	}
 	return w, true

@@ -107,11 +107,10 @@ func (f *Fault) End() (at time.Duration, ends bool) {
 
 // Clone returns a copy that shares nothing.
 func (f Fault) Clone() Fault {
-	groups := make([][]string, len(f.Groups))
+	f.Groups, f.Params = slices.Clone(f.Groups), slices.Clone(f.Params)
 	for i, g := range f.Groups {
-		groups[i] = slices.Clone(g)
+		f.Groups[i] = slices.Clone(g)
 	}
-	f.Groups, f.Params = groups, slices.Clone(f.Params)
 	return f
 }
 

@@ -136,6 +136,19 @@ func TestAllFaultsReadAsTheyAreWritten(t *testing.T) {
 	}
 }
 
+// A plan leaves out a fault that is not valid, so a copy that differs gives another run.
+func TestCopiesOfFaultsAreEqual(t *testing.T) {
+	for _, k := range kinds {
+		f, err := Parse(k.Example)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.Clone(); !reflect.DeepEqual(got, f) {
+			t.Errorf("the copy of %#v is %#v", f, got)
+		}
+	}
+}
+
 func TestFaultsThatAreNone(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                             "it is empty",

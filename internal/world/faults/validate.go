@@ -45,7 +45,7 @@ func (f *Fault) Validate() error {
 	switch {
 	case k.Setting && (f.When != When{} || f.For > 0):
 		return fmt.Errorf("%s holds from the start and for good; take out \"at\" and \"for\"", k.Name)
-	case k.Layer == Workload && f.Groups != nil:
+	case k.Layer == Workload && len(f.Groups) > 0:
 		return fmt.Errorf("%s is for all clients; take out the name", k.Name)
 	case k.Setting && f.aimed():
 		return fmt.Errorf("%s wants the names of nodes, or *; roles change", k.Name)
