@@ -228,7 +228,13 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 		tell(stuckJob, waiting, cmp.Or(j.behindHalfOpen(waiting), stillPending))
 		return
 	}
-	defer tell(stuckJob, waiting, stillPending)
+	j.explainGone(gone, tell) // the first violation heads the report, so the worse ones go first
+	tell(stuckJob, waiting, stillPending)
+}
+
+// explainGone tells what has become of jobs that have no result, and are not known to be pending.
+func (j *working[C]) explainGone(gone []submission, tell func(property string, jobs []submission, fate string)) {
+	r := j.r
 	if j.Pending == nil && control.OfWorld(r.w).Hangs(j.hasty(j.Redelivery)) {
 		tell(stuckJob, gone, "still has no result after the faults ended, and a goroutine of the system hangs")
 		return
@@ -243,7 +249,6 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 		return
 	}
 	gone, woken := partition(gone, j.isDone)
-	defer tell(stuckJob, woken, "stayed stuck after the faults ended, until a new job was submitted")
 	switch {
 	case gone == nil:
 	case !completes && j.Pending == nil:
@@ -252,12 +257,14 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 		tell(lostJob, gone, "is neither done nor pending after the faults ended")
 	default:
 		if why := j.behindHalfOpen(gone); why != "" {
-			gone, woken = partition(gone, j.isDone)
-			tell(stuckJob, woken, why)
+			var freed []submission
+			gone, freed = partition(gone, j.isDone)
+			tell(stuckJob, freed, why)
 		}
 		tell(lostJob, gone, "still has no result "+source.Minutes(j.Redelivery)+
 			" after the faults ended, although new jobs complete")
 	}
+	tell(stuckJob, woken, "stayed stuck after the faults ended, until a new job was submitted")
 }
 
 // tryNewJobs reports whether a new job completes. It tries a few, since the bug that loses jobs may lose that one too.
