@@ -64,3 +64,18 @@ func TestCallsWithOneNameAreCounted(t *testing.T) {
 		t.Errorf("the last write is call %d after %v; want the second after 1.5s", nth, after)
 	}
 }
+
+func TestCheckupIsAtNoCall(t *testing.T) {
+	last := &surveyedCall{site: &surveyedSite{swept: true}}
+	last.Node, last.Kind = "a", "sync"
+	s := &survey{calls: []*surveyedCall{last}}
+	for line, want := range map[string]int{"kill a at 1s": 0, "kill a at 1st checkup": -1} {
+		f, err := Parse(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, at := s.exposed(&struck{Fault: f, victims: f.Victims(), calls: 1}); at != want {
+			t.Errorf("%s is at call %d; want %d", line, at, want)
+		}
+	}
+}

@@ -148,6 +148,9 @@ func (f *struck) hit(calls []*surveyedCall, at int) Hit {
 // exposed returns the calls that a fault like this one could strike, and the index of the one that
 // it has struck. That is out of range if there is none.
 func (s *survey) exposed(f *struck) (calls []*surveyedCall, at int) {
+	if f.isCheckup() { // the system is at rest, and which call it has made last is a matter of chance
+		return nil, -1
+	}
 	kinds := strings.Fields(changingCalls)
 	if f.Spec().Ending { // like a kill, SIGTERM can come between the creation of one file and that of the next
 		kinds = append(kinds, "open", "truncate")
