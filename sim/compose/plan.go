@@ -258,6 +258,7 @@ func (s *service) settings() []string {
 			}
 		}
 	}
+	text, _ = outside.Text(text)
 	var lines []string
 	for line := range strings.Lines(string(text)) {
 		name, value, ok := strings.Cut(strings.TrimPrefix(strings.TrimSpace(line), "export "), "=")

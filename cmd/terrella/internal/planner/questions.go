@@ -202,6 +202,7 @@ var assignment = regexp.MustCompile(`(?m)^(?:export +)?(\w+) *= *["']?[^\s"']`)
 func (s *Stack) settings() (names []string) {
 	const largest = 1 << 20
 	text, _ := outside.ReadFile(cmp.Or(s.sample(), filepath.Join(s.Top, ".env")), largest) // there may be none
+	text, _ = outside.Text(text)
 	for _, m := range assignment.FindAllSubmatch(text, -1) {
 		names = append(names, string(m[1]))
 	}

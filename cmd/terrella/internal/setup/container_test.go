@@ -22,14 +22,20 @@ func FuzzParsePackages(f *testing.F) {
 	})
 }
 
+func TestVariablesInNamesAfterAByteOrderMark(t *testing.T) {
+	if got := variablesInNames([]byte("\ufeffname: $TEAM\r\n")); !slices.Equal(got, []string{"TEAM"}) {
+		t.Errorf("the variables are %q; want TEAM", got)
+	}
+}
+
 func FuzzVariablesInNames(f *testing.F) {
 	const file = "name: $TEAM\nservices:\n  api:\n    image: api:${TAG:-$SHA}\n    environment: [KEY=$SECRET]\n"
-	if got := variablesInNames(file); !slices.Equal(got, []string{"TEAM", "TAG", "SHA"}) {
+	if got := variablesInNames([]byte(file)); !slices.Equal(got, []string{"TEAM", "TAG", "SHA"}) {
 		f.Errorf("the variables are %q", got)
 	}
 	f.Add(file)
 	f.Fuzz(func(t *testing.T, text string) {
-		for _, name := range variablesInNames(text) {
+		for _, name := range variablesInNames([]byte(text)) {
 			if name == "" || strings.Contains(name, "=") {
 				t.Errorf("%q has the variable %q", text, name)
 			}

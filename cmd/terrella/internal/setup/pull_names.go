@@ -17,7 +17,7 @@ func builtNames(files []string) (map[string][]string, error) {
 	variables := []string{"COMPOSE_PROJECT_NAME"}
 	for _, file := range files {
 		text, _ := outside.ReadFile(file, maxComposeFile) // the reader says what is wrong
-		variables = append(variables, variablesInNames(string(text))...)
+		variables = append(variables, variablesInNames(text)...)
 	}
 	var flags []string
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(variables))) {
@@ -43,8 +43,9 @@ var (
 
 // variablesInNames returns the variables that a compose file uses in the names of its project and its images. Others
 // may hold secrets, which must not show on the reader's command line.
-func variablesInNames(text string) (names []string) {
-	for _, line := range nameLine.FindAllString(text, -1) {
+func variablesInNames(file []byte) (names []string) {
+	text, _ := outside.Text(file)
+	for _, line := range nameLine.FindAllString(string(text), -1) {
 		for _, use := range variableUse.FindAllStringSubmatch(line, -1) {
 			names = append(names, use[1])
 		}

@@ -22,7 +22,7 @@ var ComposeNames = []string{"compose.yaml", "compose.yml", "docker-compose.yaml"
 
 var (
 	composeName = regexp.MustCompile(`(?i)(compose|^quickstart).*\.ya?ml$`)
-	hasServices = regexp.MustCompile(`(?m)^\x{feff}?["']?(services|include)["']?\s*:`)
+	hasServices = regexp.MustCompile(`(?m)^["']?(services|include)["']?\s*:`)
 	forDevelop  = regexp.MustCompile(`(?i)[._-](dev|development|local)\.|basic\.|^quickstart\.`)
 	notTheStack = regexp.MustCompile(`(?i)test|e2e|example|sample|templ|monitor|bench|devcontainer|\bci\b`)
 )
@@ -65,7 +65,8 @@ func composeFiles(dir, top string, levels int) (files []string) {
 				strings.Contains(base, "override") || slices.Contains(files, at) {
 				return
 			}
-			if text, _ := outside.ReadFile(at, largestComposeFile); hasServices.Match(text) || slices.Contains(ComposeNames, base) {
+			text, _ := outside.ReadFile(at, largestComposeFile)
+			if text, _ = outside.Text(text); hasServices.Match(text) || slices.Contains(ComposeNames, base) {
 				files, ranks[at] = append(files, at), rankOf(at, dir, top)
 			}
 		})
