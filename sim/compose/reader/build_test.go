@@ -83,6 +83,7 @@ func TestDockerfiles(t *testing.T) {
 			"-- .dockerignore --\n**/gen.go\ncmd/job\n!cmd/job/more.go",
 			"file /c/api/main.go ./cmd/api/main.go", "file /c/job/more.go", "file /l/go.mod", "file /l/lib.go",
 			"file /m ./main.go", "!gen.go", "!/c/job/main.go"},
+		{"FROM scratch\nCOPY . /\nCMD a\n-- .dockerignore --\n\xff\xfea\x00", ".dockerignore is not text in UTF-8"},
 		{"FROM alpine\nCOPY --parents --exclude=gen.go cmd/api /p/\nCMD a", "file /p/cmd/api/main.go", "!gen.go"},
 		{"FROM alpine\nARG N=x\nCOPY <<EOF /a\n\"$N\"\nEOF\nRUN echo y >> /a && touch /b /c && rm /c\nCMD a",
 			`file /a "\"x\"\ny\n"`, "file /b", "!file /c"},

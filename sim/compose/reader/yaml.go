@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -12,9 +13,17 @@ import (
 func yamlToJSON(in io.Reader, out io.Writer) error {
 	var document any
 	if err := yaml.NewDecoder(in).Decode(&document); err != nil {
-		return err
+		return explainTabs(err)
 	}
 	return json.NewEncoder(out).Encode(withTextKeys(document))
+}
+
+// explainTabs adds the usual cause to an error of the YAML parser that does not say which character it has found.
+func explainTabs(err error) error {
+	if strings.Contains(err.Error(), "character that cannot start any token") {
+		return fmt.Errorf("%w; if the line is indented with a tab, use spaces instead", err)
+	}
+	return err
 }
 
 // withTextKeys turns the keys of all mappings into strings. YAML also allows numbers, such as the statuses of OpenAPI.

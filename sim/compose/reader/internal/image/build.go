@@ -88,6 +88,9 @@ func (b *builder) readContext() (err error) {
 	var patterns []string
 	for _, name := range []string{b.Dockerfile + ".dockerignore", filepath.Join(b.Context, ".dockerignore")} {
 		if data, err := os.ReadFile(name); err == nil && filepath.IsAbs(name) {
+			if slices.Contains(data, 0) {
+				return fmt.Errorf("%s is not text in UTF-8; save it in that encoding", name)
+			}
 			if patterns, err = ignorefile.ReadAll(strings.NewReader(tree.Plain(string(data)))); err != nil {
 				return err
 			}
