@@ -32,7 +32,7 @@ func (f Format) Decode(data []byte, v any) ([]Unknown, error) {
 		Schema *int `json:"schema"`
 	}
 	if err := json.Unmarshal(data, &head); err != nil {
-		return nil, fmt.Errorf("is no %s, or only a part of one: %w", f.Name, withLine(data, err))
+		return nil, fmt.Errorf("is no %s, or only a part of one: %w", f.Name, WithLine(data, err))
 	}
 	switch {
 	case head.Schema == nil:
@@ -45,7 +45,7 @@ func (f Format) Decode(data []byte, v any) ([]Unknown, error) {
 	}
 	unknown, err := Unmarshal(data, v)
 	if err != nil {
-		return nil, fmt.Errorf("is no %s: %w", f.Name, withLine(data, err))
+		return nil, fmt.Errorf("is no %s: %w", f.Name, WithLine(data, err))
 	}
 	for _, u := range unknown {
 		if u.Required {
@@ -69,8 +69,8 @@ func has(object []byte, member string) bool {
 	return false
 }
 
-// withLine adds the line to an error of package json.
-func withLine(data []byte, err error) error {
+// WithLine adds the line to an error of package json. It returns any other error, and nil, as it is.
+func WithLine(data []byte, err error) error {
 	line := func(offset int64) int {
 		return 1 + bytes.Count(data[:min(int(offset), len(data))], []byte("\n"))
 	}

@@ -96,3 +96,10 @@ func TestOperationsOfOpenAPI(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokenDocumentNamesItsLine(t *testing.T) {
+	_, _, err := FromOpenAPI("api.json", []byte("{\n\"openapi\": \"3.1.0\",\n\"paths\": {},}\n"), nil)
+	if err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
+		t.Errorf("got %v; want an error in line 3", err)
+	}
+}

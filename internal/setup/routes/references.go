@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/stored"
 )
 
 // A Loader returns the contents of a file as JSON. It must refuse the files that a document may not refer to.
@@ -38,7 +40,7 @@ const maxReferenceChain, maxFiles = 16, 1000
 // parse decodes a file, and remembers it.
 func (all *references) parse(file string, text []byte) loadedFile {
 	var f loadedFile
-	f.err = json.Unmarshal(text, &f.root)
+	f.err = stored.WithLine(text, json.Unmarshal(text, &f.root))
 	markReferences(f.root, file)
 	all.files[file] = f
 	return f

@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/stored"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/failure/results"
 	"github.com/terrella-go/terrella/internal/search/worker"
@@ -109,7 +110,7 @@ func readMemory(name string) (*memory, error) {
 		return nil, err
 	}
 	if decodeErr != nil {
-		return nil, decodeErr
+		return nil, stored.WithLine(data, decodeErr)
 	}
 	for i, a := range m.Answers {
 		if !a.isComplete() {

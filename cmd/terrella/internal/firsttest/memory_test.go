@@ -105,6 +105,7 @@ func TestDraftKeepsItsComposeFilesWhileTheyExist(t *testing.T) {
 func TestUnreadableAnswersStopInit(t *testing.T) {
 	for _, c := range []struct{ name, contents, want string }{
 		{"cut off", `{"Answers": [{"SQL": "DELETE`, "unexpected end"},
+		{"last comma", "{\n\"Answers\": [],}", "line 2: invalid character"},
 		{"wrong type", `{"Answers": "DELETE FROM locks"}`, "Repair the file"},
 		{"empty answer", `{"Answers": [{}]}`, "answer 1 needs"},
 		{"no path", `{"Answers": [{"Route": {"Method": "POST"}}]}`, "answer 1 needs"},
