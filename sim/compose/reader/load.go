@@ -113,8 +113,8 @@ func load(o options) (*project, error) {
 			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir, o)))
 	}
 	if err != nil {
-		lines := append([]string{explainTabs(err).Error()}, notes...)
-		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(lines, "\n\t"))
+		err = explainTabs(err, details.ConfigFiles[0].Content)
+		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(append([]string{err.Error()}, notes...), "\n\t"))
 	}
 	for _, name := range loaded.ServiceNames() {
 		for i, f := range loaded.Services[name].EnvFiles {

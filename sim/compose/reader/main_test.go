@@ -103,7 +103,7 @@ services: {a: {environment: {O: "2"}}}`, "image x:1", "env A=v,B=b c,D=.,O=2,PAS
 	{"a: {image: x, environment: [A=$OUTER]}\n-- .env.sample --\nOUTER=1", "env A=1\n", ".env.sample is read in its place"},
 	{"a: {image: x, environment: [A=$OUTER]}", "env A=\n", "not set: OUTER"},
 	{"a: {image: x, env_file: [e]}\n-- e --\nA\x00=\x001\x00", "./e is not text in UTF-8"},
-	{"a:\n\timage: x", "indented with a tab, use spaces"},
+	{"a:\n\timage: x", "is indented with a tab"},
 	{"a: {image: x, env_file: [a.env]}\n-- a.env.example --\nA=1", "env A=1\n", "a.env.example is read in its place"},
 	{"a: {image: x, env_file: [a.env, b.env]}", "a.env does not exist", "b.env does not exist"},
 	{"a: {image: x, env_file: [{path: e, format: raw}]}\n-- e --\n#B=1\nA=\"$B\"", "env A=\"$B\"\n"},

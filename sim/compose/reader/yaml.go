@@ -1,29 +1,38 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
-	"strings"
+	"regexp"
 
 	"go.yaml.in/yaml/v4"
 )
 
 // yamlToJSON converts the first document of its input.
 func yamlToJSON(in io.Reader, out io.Writer) error {
+	text, err := io.ReadAll(in)
+	if err != nil {
+		return err
+	}
 	var document any
-	if err := yaml.NewDecoder(in).Decode(&document); err != nil {
-		return explainTabs(err)
+	if err := yaml.NewDecoder(bytes.NewReader(text)).Decode(&document); err != nil {
+		return explainTabs(err, text)
 	}
 	return json.NewEncoder(out).Encode(withTextKeys(document))
 }
 
-// explainTabs adds the usual cause to an error of the YAML parser that does not say which character it has found.
-func explainTabs(err error) error {
-	if strings.Contains(err.Error(), "character that cannot start any token") {
-		return fmt.Errorf("%w; if the line is indented with a tab, use spaces instead", err)
+var indentedByTab = regexp.MustCompile(`(?m)^\t+\S`)
+
+// explainTabs adds a likely cause to the error for some YAML, since the parser does not say which character it rejects.
+func explainTabs(err error, text []byte) error {
+	at := indentedByTab.FindIndex(text)
+	if at == nil {
+		return err
 	}
-	return err
+	line := 1 + bytes.Count(text[:at[0]], []byte("\n"))
+	return fmt.Errorf("%w; line %d is indented with a tab, but YAML needs spaces", err, line)
 }
 
 // withTextKeys turns the keys of all mappings into strings. YAML also allows numbers, such as the statuses of OpenAPI.
