@@ -110,7 +110,8 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			return sc
 		}
 		if !sc.IsBurst() {
-			s.newJudge(usualHistory(sc), AfterSteps, quick)
+			s.newJudge(usualHistory(sc), AfterSteps, quick) // so that no branch has to learn these models
+			s.newJudge(usualHistory(sc), AfterHours, quick)
 		} else if sc.Works {
 			s.need(inTurns(sc, NoPause))
 		}
