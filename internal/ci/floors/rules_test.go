@@ -282,7 +282,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
 	{"internal/setup/recording", "base/outside plan requests", "it knows the formats of other tools"},
-	{"internal/setup/routes", "explore base/graphql base/secrets requests recording",
+	{"internal/setup/routes", "explore base/graphql base/secrets base/stored requests recording",
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
 	{"cmd/terrella/internal/setup", product + " images stackplan" +
