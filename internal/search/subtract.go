@@ -228,8 +228,8 @@ func (b Bug) suffices(p pool.Pool, t pool.Task, o *pool.Outcome, after time.Dura
 	return fewer != nil && samebug.CoversSymptom(b.Failure, fewer.Failure)
 }
 
-// asPlanned returns a task with the faults and operations that its run has drawn. An experiment with other faults would
-// draw other operations, and a seed has to get the verdict of its plan.
+// asPlanned returns a task with the faults and operations that its run has drawn, so that a seed gets the verdict of
+// its plan.
 func asPlanned(t pool.Task, drawn plan.Case) pool.Task {
 	t.Given, t.Faults = true, drawn.Faults
 	t.Chosen, t.Ops = drawn.Chosen, drawn.Ops

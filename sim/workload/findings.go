@@ -50,7 +50,7 @@ func (f *findings) add(property string, suspects []int, format string, args ...a
 	f.addAbout("", property, suspects, format, args...)
 }
 
-// addAbout is add for a violation that is about something else than a written value, such as an account.
+// addAbout is add for a violation whose subject, such as an account or an event, the report should not follow.
 func (f *findings) addAbout(about, property string, suspects []int, format string, args ...any) {
 	v := violation{property: property, suspects: suspects, problem: trace.Problem{Subject: about}}
 	for _, arg := range args {

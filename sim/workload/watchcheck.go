@@ -30,10 +30,10 @@ func describe(e Event) string {
 	return fmt.Sprintf("%s in %s at revision %d", e.Value, e.Key, e.Revision)
 }
 
-// about names an event among the violations of one property.
-func about(e Event) string { return cmp.Or(e.Value, aboutRevision(e.Revision)) }
+// nameOfEvent tells an event from others among the violations of one property.
+func nameOfEvent(e Event) string { return cmp.Or(e.Value, nameOfRevision(e.Revision)) }
 
-func aboutRevision(revision int64) string { return fmt.Sprint("revision ", revision) }
+func nameOfRevision(revision int64) string { return fmt.Sprint("revision ", revision) }
 
 // A watchCheck judges the history of a Watch.
 type watchCheck struct {
@@ -54,13 +54,13 @@ type revisionRange struct{ first, last int64 }
 // blameStore notes a violation of the store that concerns an event.
 func (c *watchCheck) blameStore(e Event, property string, suspects []int, format string, args ...any) {
 	c.damaged[revisionRange{e.Revision, e.Revision}] = true
-	c.addAbout(about(e), property, suspects, format, args...)
+	c.addAbout(nameOfEvent(e), property, suspects, format, args...)
 }
 
 // blameWatch notes a violation of a watch that concerns an event, unless the store is to blame.
 func (c *watchCheck) blameWatch(e Event, property string, suspects []int, format string, args ...any) {
 	if !c.isDamaged(e.Revision) {
-		c.addAbout(about(e), property, suspects, format, args...)
+		c.addAbout(nameOfEvent(e), property, suspects, format, args...)
 	}
 }
 
@@ -86,7 +86,7 @@ func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	inTimeOrder(ops, height, func(earlier, later *watchOp) {
 		if later.Out.revision < earlier.Out.revision {
 			c.damaged[revisionRange{later.Out.revision, earlier.Out.revision}] = true
-			f.addAbout(aboutRevision(earlier.Out.revision), "revision goes back", []int{earlier.ID, later.ID},
+			f.addAbout(nameOfRevision(earlier.Out.revision), "revision goes back", []int{earlier.ID, later.ID},
 				"%v got revision %d at %v, after %v had got %d at %v", later.In, later.Out.revision, when(later.Return),
 				earlier.In, earlier.Out.revision, when(earlier.Return))
 		}
