@@ -167,16 +167,25 @@ func (s *SpareSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 	}
 }
 
-// FurtherSeeds is the [Source] that goes on where a test would end, with as many seeds again. An update of a baseline
-// learns from them what later runs may meet, whose budget may last for more worlds.
+// FurtherSeeds is the [Source] that goes on where a test would end. An update of a baseline learns from them what later
+// runs may meet, whose budget may last for more worlds, or whose edits may have moved the faults.
+//
+// A baseline fits the worlds from which it was made, so only fresh ones show whether it is complete. These seeds end
+// when as many in a row as the test has have added nothing to it.
 type FurtherSeeds struct {
 	After *Seeds
 	// Extra is nil if the test has a fixed number of seeds.
 	Extra *ExtraSeeds
+	// Needed is how many of these seeds it has taken to find all that the baseline lists. It may grow while they run.
+	Needed *int
 }
 
-// minFurtherSeeds gives a test with few seeds enough evidence too.
-const minFurtherSeeds = 2 * FirstSeeds
+const (
+	// minFurtherSeeds gives a test with few seeds enough evidence too.
+	minFurtherSeeds = 2 * FirstSeeds
+	// maxStretches ends the update for a bug that keeps showing new causes.
+	maxStretches = 8
+)
 
 // first returns the number of the first world.
 func (s *FurtherSeeds) first() int {
@@ -186,18 +195,33 @@ func (s *FurtherSeeds) first() int {
 	return s.After.Count + s.Extra.ran
 }
 
-func (s *FurtherSeeds) Planned() int { return max(s.first(), minFurtherSeeds) }
+// stretch returns how many seeds in a row have to add nothing.
+func (s *FurtherSeeds) stretch() int { return max(s.first(), minFurtherSeeds) }
+
+func (s *FurtherSeeds) Planned() int { return min(*s.Needed+s.stretch(), maxStretches*s.stretch()) }
+
+// IsSettled reports whether these seeds have ended because they added nothing, and not at their limit.
+func (s *FurtherSeeds) IsSettled() bool { return s.Planned() == *s.Needed+s.stretch() }
 
 func (s *FurtherSeeds) Position(i int) string {
 	return fmt.Sprintf("%d of %d", s.first()+i+1, s.first()+s.Planned())
 }
 
 func (s *FurtherSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
-	tasks := s.After.tasks(s.first(), s.Planned())
-	if s.Extra != nil {
-		tasks = holding(tasks)
+	return func(yield func(*pool.Outcome) bool) {
+		for ran := 0; ran < s.Planned(); {
+			tasks := s.After.tasks(s.first()+ran, s.Planned()-ran)
+			if s.Extra != nil {
+				tasks = holding(tasks)
+			}
+			ran += len(tasks)
+			for o := range p.Each(tasks) {
+				if !yield(o) {
+					return
+				}
+			}
+		}
 	}
-	return p.Each(tasks)
 }
 
 // Rarity returns how many seeds it has taken to come to the world. It is zero unless a seed was drawn

@@ -80,7 +80,7 @@ func TestFurtherSeedsIncludeThoseOfALargerBudget(t *testing.T) {
 		extra := &ExtraSeeds{After: first, Budget: budget, Allowed: func(float64) bool { return true }}
 		sources := Sources{first, extra}
 		if goesFurther {
-			sources = append(sources, &FurtherSeeds{After: first, Extra: extra})
+			sources = append(sources, &FurtherSeeds{After: first, Extra: extra, Needed: new(0)})
 		}
 		for w := range sources.Worlds(run) {
 			seeds = append(seeds, w.Case.Seed)
@@ -91,6 +91,33 @@ func TestFurtherSeedsIncludeThoseOfALargerBudget(t *testing.T) {
 		update, plain := seedsOf(budget, true), seedsOf(budget*3/2, false)
 		if len(update) < len(plain) || !slices.Equal(update[:len(plain)], plain) {
 			t.Errorf("with %v, the %d seeds don't begin with the %d of a larger budget", budget, len(update), len(plain))
+		}
+	}
+}
+
+func TestFurtherSeedsEndAfterAStretchThatAddsNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		adds      func(index int) bool
+		worlds    int
+		isSettled bool
+	}{
+		"none adds anything":              {func(int) bool { return false }, 64, true},
+		"each adds just before the end":   {func(i int) bool { return i == 63 || i == 127 }, 192, true},
+		"the next would add one too late": {func(i int) bool { return i == 9 || i == 74 }, 74, true},
+		"they keep adding":                {func(i int) bool { return i%20 == 0 }, 512, false},
+	} {
+		first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
+		further, seeds := &FurtherSeeds{After: first, Needed: new(0)}, make(map[uint64]bool)
+		run := pool.Serial(func(t pool.Task) *pool.Outcome { return &pool.Outcome{Case: t.Case} })
+		for w := range (Sources{further}).Worlds(run) {
+			seeds[w.Case.Seed] = true
+			if c.adds(w.Index) {
+				*further.Needed = w.Index + 1
+			}
+		}
+		if len(seeds) != c.worlds || further.IsSettled() != c.isSettled {
+			t.Errorf("%s: %d seeds have run, settled: %t; want %d and %t",
+				name, len(seeds), further.IsSettled(), c.worlds, c.isSettled)
 		}
 	}
 }

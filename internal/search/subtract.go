@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -137,6 +136,7 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		t.Hits = faults.AllClasses
 		return pool.Run(p, t)
 	})
+	stops := sync.OnceValue(func() []faults.Hit { return k.placeStops(p, r.Task, surveyed()) })
 	for i, bug := range k {
 		if !samebug.CoversSymptom(bug.Failure, r.Failure) || bug.Cause == nil && !bug.NeedsNoFault {
 			continue
@@ -155,7 +155,7 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 			}
 			continue
 		}
-		hits := bug.hitsIn(o)
+		hits := bug.hitsIn(o, stops)
 		if hits == nil || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
@@ -174,36 +174,6 @@ func unobserved(t pool.Task) pool.Task {
 	t.Record, t.Cover, t.Brief = false, false, false
 	t.ListCallSites = nil
 	return t
-}
-
-// hitsIn returns the faults that were injected within the bug's window before a world failed, in order.
-func (b Bug) hitsIn(o *pool.Outcome) []faults.Hit {
-	hits := hitsWithin(b.Cause, o)
-	if hits == nil && b.Relocate != nil {
-		hits = hitsWithin(b.Relocate(), o)
-	}
-	if hits == nil && b.isOwnWorld(o.Case) { // a window may lack the very call that its fault has met, as in a shutdown
-		isOther := func(hit faults.Hit) bool { return !b.Cause.Matches(hit.Fault) || hit.At > o.Failure.At }
-		hits = append(hits, slices.DeleteFunc(slices.Clone(o.Hits), isOther)...)
-	}
-	slices.SortStableFunc(hits, func(a, b faults.Hit) int { return cmp.Compare(a.At, b.At) })
-	return hits
-}
-
-// isOwnWorld reports whether a case has the seed and the faults of the bug's file.
-func (b Bug) isOwnWorld(c plan.Case) bool {
-	return c.Given && c.Seed == b.Plan.Seed && slices.Equal(faults.Texts(c.Faults), faults.Texts(b.Plan.Faults))
-}
-
-func hitsWithin(cause *plan.Cause, o *pool.Outcome) (hits []faults.Hit) {
-	for _, c := range cause.Forms() {
-		for _, hit := range o.Hits {
-			if c.Matches(hit.Fault) && hit.At <= o.Failure.At && samebug.InWindow(c, hit) {
-				hits = append(hits, hit)
-			}
-		}
-	}
-	return hits
 }
 
 // suffices reports whether a world still shows the bug without the faults that begin after some time, unless the bug

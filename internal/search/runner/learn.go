@@ -62,6 +62,25 @@ func (s *testSearch) learn(c plan.Case, origin string) (isKnown bool) {
 	return false
 }
 
+// learnFrom is learn for one of the test's own worlds.
+func (s *testSearch) learnFrom(w search.World) (isKnown bool) {
+	s.t.Helper()
+	before := len(s.added)
+	isKnown = s.learn(w.Case, "")
+	if w.Source == search.Source(s.further) && len(s.added) > before {
+		s.neededSeeds = max(s.neededSeeds, w.Index+1)
+	}
+	return isKnown
+}
+
+// reportUnsettled warns if an update has met new failures until its last seeds.
+func (s *testSearch) reportUnsettled() {
+	if !s.further.IsSettled() {
+		s.Warn(fmt.Sprintf("the update has kept finding new causes in %d further seeds, so later runs may too; "+
+			"fix the bug that most entries share, or cover it by w.Accept", s.further.Planned()))
+	}
+}
+
 // mayLearn reports whether the failure of a world is a bug that a test can go on with.
 func (s *testSearch) mayLearn(o *pool.Outcome) bool {
 	switch {

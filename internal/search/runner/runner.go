@@ -36,6 +36,7 @@ type Runner struct {
 	scenarioSeed *uint64        // of the sweep of workload.Serial, or nil
 	baseline     *baseline.File // may be nil
 	added        []string       // the failure files that this run has listed in the baseline
+	neededSeeds  int            // see search.FurtherSeeds.Needed
 
 	searches bool         // it runs the test's own worlds, and no replay
 	cache    *reuse.Cache // may be nil

@@ -39,6 +39,8 @@ type testSearch struct {
 	// announced is the baseline with the findings that an update has told of, or nil.
 	announced *baseline.File
 
+	further *search.FurtherSeeds // is among the sources only in an update
+
 	hasLearned bool // it has added a failure to the baseline; see learn
 	// acceptedSaved counts the known failures in the runs of saved files.
 	acceptedSaved results.AcceptedCounts
@@ -78,15 +80,15 @@ func (r *Runner) newSearch() *testSearch {
 		s.own = append(s.own, s.sweep)
 		s.pool.expected += sweepWorlds
 	}
-	further := &search.FurtherSeeds{After: seeds}
+	s.further = &search.FurtherSeeds{After: seeds, Needed: &r.neededSeeds}
 	if r.isOpenEnded() {
-		further.Extra = s.extraSeeds(seeds)
-		s.own = append(s.own, further.Extra)
+		s.further.Extra = s.extraSeeds(seeds)
+		s.own = append(s.own, s.further.Extra)
 	}
 	s.own = append(s.own, &search.SpareSeeds{After: seeds})
 	updatesFailures := r.UpdatesBaseline() && len(r.baseline.Files()) > 0
 	if updatesFailures && r.options.Seed == nil && !r.options.SweepOnly {
-		s.own = append(s.own, further)
+		s.own = append(s.own, s.further)
 	}
 	if r.options.Seed == nil || r.options.Sweep > 0 {
 		s.scenarios = s.newScenarios()
@@ -136,6 +138,7 @@ func (s *testSearch) run() (isDone bool) {
 	}
 
 	s.reportReuse()
+	s.reportUnsettled()
 	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
 	s.UpdateLimits(Sightings{
@@ -241,7 +244,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 		}
 		if s.UpdatesBaseline() {
 			p.stop()
-			isKnown := s.learn(w.Case, "")
+			isKnown := s.learnFrom(w)
 			p.start()
 			if isKnown {
 				continue

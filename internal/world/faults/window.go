@@ -78,9 +78,9 @@ func (f *Fault) sweepStrikes() (rows []sweepStrike) {
 	return rows
 }
 
-// ends reports whether a fault ends a process. Its site is then the last call that the process has
-// made. That of any other fault is the first call that it can affect.
-func (f *Fault) ends() bool {
+// Kills reports whether a fault ends a process at once. Its site is then the last call that the process
+// has made. That of any other fault is the first call that it can affect.
+func (f *Fault) Kills() bool {
 	return slices.ContainsFunc(f.sweepStrikes(), func(st sweepStrike) bool { return st.effect == ProcessKilled })
 }
 
@@ -119,12 +119,22 @@ const AllClasses = "*"
 
 // Hits returns the faults of one class that have struck in a world that has ended. It returns nil
 // unless Survey was called.
+//
+// A fault that strikes several nodes alike has a hit at the nearest call of any of them, and then one for each node.
 func (sv *Surveyor) Hits(class string) (all []Hit) {
 	if sv.survey == nil {
 		return nil
 	}
 	for _, f := range sv.survey.struck {
-		if class == AllClasses || f.Class() == class {
+		if class != AllClasses && f.Class() != class {
+			continue
+		}
+		all = append(all, f.hit(sv.survey.exposed(&f)))
+		if f.Spec().Victims != Nodes || len(f.victims) < 2 {
+			continue
+		}
+		for alone := range slices.Chunk(f.victims, 1) {
+			f.victims = alone
 			all = append(all, f.hit(sv.survey.exposed(&f)))
 		}
 	}
@@ -182,7 +192,7 @@ func (s *survey) exposed(f *struck) (calls []*surveyedCall, at int) {
 	} else if f.When.Edge == AtEnd {
 		return calls, at
 	}
-	if f.ends() {
+	if f.Kills() {
 		at--
 	}
 	return calls, at
@@ -230,7 +240,7 @@ func (sv *Surveyor) Window() *Window {
 func (s *survey) moved(f *struck, to *surveyedCall, storm surveyedStorm) (moved Fault, ok bool) {
 	moved = f.Clone()
 	moved.When, ok = s.moment(to, storm)
-	if f.ends() {
+	if f.Kills() {
 		moved.When.Edge = AtEnd
 	} else if f.Spec().Layer == Disk && f.sweepStrikes() != nil {
 		moved.failBriefly()

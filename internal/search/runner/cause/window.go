@@ -109,7 +109,9 @@ func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 		if s.spent() {
 			break
 		}
-		if !s.fails(i, at, 0) && (opening == nil || !s.failsIn(1, i, at)) {
+		// A process may have to die in the middle of a call, where no moved fault falls.
+		hasFailed := opening == nil && f.Kills() && at.Place.Is(w.Struck.Place)
+		if !hasFailed && !s.fails(i, at, 0) && (opening == nil || !s.failsIn(1, i, at)) {
 			cause.Exact, opens = true, true
 			break
 		}

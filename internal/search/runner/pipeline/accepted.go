@@ -47,10 +47,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 			otherNotes = append(otherNotes, note)
 		}
 	}
-	// A known race may have a file for each class of fault, and those of this class say enough.
-	at.notes = append(at.notes, notesOnClass...)
-	if notesOnClass == nil {
-		at.notes = append(at.notes, otherNotes...)
+	// One bug may have many files. A single one says enough, and the closest has this class of fault.
+	if notes := slices.Concat(notesOnClass, otherNotes); len(notes) > 0 {
+		at.notes = append(at.notes, notes[0])
 	}
 	return at
 }
@@ -72,7 +71,7 @@ func beyondLimits(o *pool.Outcome) (notes []string) {
 func whyNotAccepted(name string, known, first, found *results.Failure) string {
 	differs := func(how string, accepted, here any) string {
 		return fmt.Sprintf("The test accepts %s, which has %s.\n    accepted: %s\n    here:     %s\n"+
-			"If it is the same bug, accept the new file too.", name, how, accepted, here)
+			"If it is the same bug, update the baseline, or accept the new file too.", name, how, accepted, here)
 	}
 	oneLine := func(f *results.Failure) string { return strings.Join(strings.Fields(f.Message), " ") }
 	symptom, cause := samebug.CoversSymptom(known, found), samebug.Covers(known, known.With(found.Cause))

@@ -1,0 +1,36 @@
+package search
+
+import (
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/failure/plan"
+	"github.com/terrella-go/terrella/internal/failure/results"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/world/faults"
+)
+
+func TestStopIsPlacedAtTheCallThatItHasPrevented(t *testing.T) {
+	known := lostAfter("commit")
+	known.Cause.Class = "stop"
+	stop := faults.Fault{Kind: "stop", Groups: [][]string{{"a"}}}
+	for prevented, isKnown := range map[string]bool{"commit": true, "compaction": false} {
+		run := pool.Serial(func(t pool.Task) *pool.Outcome {
+			d := &results.Detail{Case: t.Case, Begun: []int{0}, Began: []time.Duration{0}}
+			o := &pool.Outcome{Case: t.Case, Detail: func() *results.Detail { return d }}
+			earlier := []faults.Place{site("ack"), site("commit")}
+			switch {
+			case t.Window == stop.String():
+				o.Hits = []faults.Hit{{Fault: stop, Place: site(prevented), Before: earlier}}
+			case t.Withheld == nil:
+				o.Hits = []faults.Hit{{Fault: stop, Place: site("start of the next process"), Before: earlier}}
+				o.Failure = failing("lost")
+			}
+			return o
+		})
+		task := pool.Task{Case: plan.Case{Given: true, Faults: []faults.Fault{stop}}}
+		if r := (Known{known}).Subtract(run, task, run(task)); (r.Failure == nil) != isKnown {
+			t.Errorf("after a stop before the %s, %v is left; want it to be known: %t", prevented, r.Failure, isKnown)
+		}
+	}
+}
