@@ -184,7 +184,7 @@ const (
 	// minFurtherSeeds gives a test with few seeds enough evidence too.
 	minFurtherSeeds = 2 * FirstSeeds
 	// maxStretches ends the update for a bug that keeps showing new causes.
-	maxStretches = 8
+	maxStretches = 4
 )
 
 // first returns the number of the first world.

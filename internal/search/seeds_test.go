@@ -104,7 +104,7 @@ func TestFurtherSeedsEndAfterAStretchThatAddsNothing(t *testing.T) {
 		"none adds anything":              {func(int) bool { return false }, 64, true},
 		"each adds just before the end":   {func(i int) bool { return i == 63 || i == 127 }, 192, true},
 		"the next would add one too late": {func(i int) bool { return i == 9 || i == 74 }, 74, true},
-		"they keep adding":                {func(i int) bool { return i%20 == 0 }, 512, false},
+		"they keep adding":                {func(i int) bool { return i%20 == 0 }, 256, false},
 	} {
 		first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
 		further, seeds := &FurtherSeeds{After: first, Needed: new(0)}, make(map[uint64]bool)

@@ -113,6 +113,25 @@ func TestSubtract(t *testing.T) {
 	}
 }
 
+// Without the later fault, the clients would draw other operations, which don't show the known bug.
+func TestSeedIsJudgedWithTheOperationsThatItHasDrawn(t *testing.T) {
+	storm := []faults.Fault{{Kind: "kill", Groups: [][]string{{"ack"}}}, {Kind: "pause", Groups: [][]string{{"later"}}}}
+	run := pool.Serial(func(task pool.Task) *pool.Outcome {
+		if !task.Given {
+			task.Faults, task.Chosen, task.Ops = storm, true, []plan.Op{{Node: "client1"}}
+		}
+		return worldsThat(func(sites []string) []string {
+			if task.Ops == nil || !slices.Contains(sites, "ack") {
+				return nil
+			}
+			return []string{"lost"}
+		})(task)
+	})
+	if r := (Known{lostAfter("ack")}).Subtract(run, pool.Task{}, run(pool.Task{})); r.Failure != nil {
+		t.Errorf("%q is left of a world that has only the known bug", r.Failure.Message)
+	}
+}
+
 func TestBugWithoutFaultCoversTheValuesOfItsTwins(t *testing.T) {
 	lost := func(values ...any) (messages []string) {
 		for _, value := range values {

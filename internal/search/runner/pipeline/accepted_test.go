@@ -77,6 +77,27 @@ func TestFailureIsNotAcceptedForWhatMinimizingMakesOfIt(t *testing.T) {
 	}
 }
 
+func TestFailureIsComparedWithTheFilesThatMinimizingHasLifted(t *testing.T) {
+	failure := results.Failure{Property: "all is done"}
+	file := saveWithCause(t, failure)
+	first, smallest := failsAfter("kill", failure, file), failsAfter("kill", failure, file)
+	smallest.Accepted[0].Lifted = true
+	if !isAccepted(first, smallest) {
+		t.Error("the failure of the accepted file counts as new")
+	}
+}
+
+func TestReportNamesOneSimilarFile(t *testing.T) {
+	failure := results.Failure{Property: "all is done"}
+	o := failsAfter("kill", failure, saveWithCause(t, failure))
+	o.Accepted = append(o.Accepted, results.Accepted{Name: saveWithCause(t, failure), File: true})
+	elsewhere := &plan.Cause{Class: "kill", Sites: []faults.Place{{ID: "2", Key: "2", Name: "rename"}}}
+	at := new(Pipeline).compareWithAccepted(Result{Request: Request{First: o}}, elsewhere)
+	if at.AcceptedBy != "" || len(at.notes) != 1 || !strings.Contains(at.notes[0], o.Accepted[0].Name) {
+		t.Errorf("it is accepted by %q, with the notes %q; want one note about the first file", at.AcceptedBy, at.notes)
+	}
+}
+
 func TestFaultThatMinimizingMovesIntoAnotherWindowIsMovedBack(t *testing.T) {
 	windows := map[time.Duration]string{time.Second: "letter", time.Minute: "letter", 2 * time.Minute: "payment"}
 	run := func(task pool.Task) *pool.Outcome {
