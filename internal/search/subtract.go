@@ -136,7 +136,7 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		t.Hits = faults.AllClasses
 		return pool.Run(p, t)
 	})
-	stops := sync.OnceValue(func() []faults.Hit { return k.placeStops(p, r.Task, surveyed()) })
+	next := func(hit faults.Hit) faults.Place { return preventedCall(p, r.Task, hit) }
 	for i, bug := range k {
 		if !samebug.CoversSymptom(bug.Failure, r.Failure) || bug.Cause == nil && !bug.NeedsNoFault {
 			continue
@@ -155,13 +155,13 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 			}
 			continue
 		}
-		hits := bug.hitsIn(o, stops)
-		if hits == nil || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
+		hits := slices.DeleteFunc(bug.hitsIn(o, next), func(hit faults.Hit) bool { return bug.harmsMore(p, r.Task, o, hit) })
+		if len(hits) == 0 || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
 		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), forOtherFaults(r.Task)}
 		for _, hit := range hits {
-			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Fault.String())
+			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Line())
 		}
 		return e
 	}
@@ -180,15 +180,9 @@ func unobserved(t pool.Task) pool.Task {
 // needs them. If not, the world has another bug, such as one in the recovery from the known fault.
 func (b Bug) suffices(p pool.Pool, t pool.Task, o *pool.Outcome, after time.Duration) bool {
 	d := o.Detail()
-	var needed []faults.Fault
-	for i, f := range d.Case.Faults {
-		order := slices.Index(d.Begun, i)
-		isEarly := order >= 0 && d.Began[order] <= after
-		isOfCause := slices.ContainsFunc(b.Cause.Forms(), func(c *plan.Cause) bool { return c.Needs(f.Class()) })
-		if f.Spec().Setting || isEarly || isOfCause {
-			needed = append(needed, f)
-		}
-	}
+	needed := faultsUntil(d, after, func(f faults.Fault) bool {
+		return slices.ContainsFunc(b.Cause.Forms(), func(c *plan.Cause) bool { return c.Needs(f.Class()) })
+	})
 	if len(needed) == len(d.Case.Faults) {
 		return true
 	}
@@ -216,9 +210,11 @@ func (r Remainder) Exceeds(file string) bool {
 // PlainCase returns a case for the last run that lists its faults, and so needs no option to leave any out.
 func (r Remainder) PlainCase() plan.Case {
 	c := r.Task.Case
-	c.Given = true
-	c.Faults = slices.DeleteFunc(slices.Clone(r.Detail().Case.Faults), func(f faults.Fault) bool {
-		return slices.Contains(r.Task.Withheld, f.String())
-	})
+	c.Given, c.Faults = true, nil
+	for _, f := range r.Detail().Case.Faults {
+		if rest, ok := f.Without(r.Task.Withheld); ok {
+			c.Faults = append(c.Faults, rest)
+		}
+	}
 	return c
 }

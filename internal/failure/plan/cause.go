@@ -20,6 +20,8 @@ type Cause struct {
 	// Exact says that the window opens at the first site: the fault is harmless one site earlier,
 	// and that does not depend on the schedule.
 	Exact bool `json:"exact,omitempty"`
+	// Stray says that the only site is where the fault happened to be, and that it is harmless when it is aimed there.
+	Stray bool `json:"stray,omitempty"`
 	// Stronger is the window of the fault as it was found, if minimizing has put one of a weaker class in
 	// its place, such as a stop for a kill, or a stall for a partition.
 	Stronger *Cause `json:"stronger,omitempty"`

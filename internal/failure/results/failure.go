@@ -29,6 +29,8 @@ type Failure struct {
 	Misuse bool `json:"misuse,omitempty"`
 	// Wrong is what the check has stated as data, such as "lost". It is empty if the check has only a message.
 	Wrong string `json:"wrong,omitempty"`
+	// Harmed has the values that the check has stated to be lost or doubled. A failure file does not keep them.
+	Harmed Values `json:"harmed,omitempty"`
 	// Signature is what samebug.Signature has made of the message. It is nil if the failure was seen from outside of
 	// its world, or if its file has none.
 	Signature Lines `json:"signature,omitempty"`

@@ -15,12 +15,17 @@ func coversCause(known, b *plan.Cause) bool {
 	switch {
 	case known.Class != b.Class, !overlap(known, b):
 		return false
+	case known.Stray && !b.Stray: // the new failure is really about that site
+		return false
 	case !known.Admits(cmp.Or(b.Kind, b.Class)):
 		return false
 	case slices.ContainsFunc(b.With, func(class string) bool { return !known.Needs(class) }):
 		return false
 	case !known.HasPaths(), !b.HasPaths():
 		return true
+	}
+	if !has(b, known.Sites[0]) && opensByItself(known, b) {
+		return false
 	}
 	// The window of a second bug may touch the known one, and the two then look like one wider window.
 	for _, at := range b.Sites {
@@ -29,6 +34,13 @@ func coversCause(known, b *plan.Cause) bool {
 		}
 	}
 	return true
+}
+
+// opensByItself reports whether a window that begins in the middle of a known one belongs to other work. That work may
+// only have happened to run within the known window, and may have a bug of its own.
+func opensByItself(known, b *plan.Cause) bool {
+	isOfOtherTask := func(at faults.Place) bool { return at.Concurrent && at.Is(b.Sites[0]) }
+	return b.Exact || slices.ContainsFunc(known.Sites, isOfOtherTask)
 }
 
 func has(c *plan.Cause, at faults.Place) bool { return slices.ContainsFunc(c.Sites, at.Is) }
@@ -63,6 +75,9 @@ func openTogether(a, b *plan.Cause) bool {
 // InWindow reports whether a fault was injected while the window of a cause was open. A site of the
 // window may be called at other times too, so the calls before it have to lead back to the first site.
 func InWindow(c *plan.Cause, hit faults.Hit) bool {
+	if c.Stray {
+		return false
+	}
 	if !c.HasPaths() {
 		return has(c, hit.Place)
 	}

@@ -114,5 +114,11 @@ func (w *World) inject(list []api.Fault) error {
 			}
 		}
 	}
-	return w.injector.Inject(lines, storms)
+	if err := w.injector.Inject(lines, storms); err != nil {
+		return err
+	}
+	if len(lines) > 0 {
+		w.injector.Surveyor.FollowPlan(func() faults.Storm { return w.stormOf(api.Storm{UsualNodes: true}) })
+	}
+	return nil
 }

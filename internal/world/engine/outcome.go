@@ -158,6 +158,9 @@ func (o *outcome) told() *results.Failure {
 	}
 	told := f.Failure
 	told.Wrong = string(f.problem.Wrong)
+	if f.problem.Wrong == trace.Missing || f.problem.Wrong == trace.Doubled {
+		told.Harmed = results.ValuesOf(f.problem.Values)
+	}
 	told.Machine = o.upToMachine()
 	told.Signature = o.signature()
 	return &told
@@ -191,6 +194,8 @@ func (o *outcome) detail() *results.Detail {
 	c.Scenario = cmp.Or(c.Scenario, w.serial.named)
 	if !c.Given {
 		c.Given, c.Faults = true, slices.Clone(w.injector.Planned())
+	} else if w.injector.Withheld != nil {
+		c.Faults = w.injector.AsInjected(c.Faults)
 	}
 	if f == nil {
 		return d

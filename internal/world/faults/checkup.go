@@ -104,7 +104,8 @@ func (in *Injector) BeginCheckup(f Fault) {
 	kernel.Sleep(max(f.When.At-in.now(), 0) + f.When.Plus)
 	begun := make(chan struct{})
 	kernel.Unmarked(0, func() {
-		if in.withholds(f) {
+		f, isLeft := f.Without(in.Withheld)
+		if !isLeft {
 			close(begun)
 			return
 		}

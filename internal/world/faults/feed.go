@@ -109,7 +109,8 @@ func (in *Injector) admits(f Fault) bool {
 // add enters a fault into the plan of the world.
 func (fd *feed) add(f Fault) {
 	in, k := fd.in, f.Spec()
-	if f.Kind == Hold || in.withholds(f) {
+	f, isLeft := f.Without(in.Withheld)
+	if f.Kind == Hold || !isLeft {
 		return
 	}
 	in.mu.Lock()

@@ -25,7 +25,7 @@ type Injector struct {
 	// Meet has each fault note the events that it meets; see Active.Met.
 	Meet bool
 	// Withheld are the lines of faults that are left out, whether they are drawn or given. Storms go
-	// on as if they had begun.
+	// on as if they had begun. See [Fault.Without].
 	Withheld []string
 	// Idle is the line of a fault that does nothing when its moment comes; see Window.
 	Idle string

@@ -172,7 +172,8 @@ func (in *Injector) appendReactions(due []Fault, c *reached) []Fault {
 
 // appendDrawn adds a fault to those of a call, and to the plan.
 func (in *Injector) appendDrawn(due []Fault, f Fault) []Fault {
-	if in.withholds(f) {
+	f, isLeft := f.Without(in.Withheld)
+	if !isLeft {
 		return due
 	}
 	in.mu.Lock()

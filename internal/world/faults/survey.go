@@ -104,6 +104,17 @@ func (sv *Surveyor) Survey() {
 	}
 }
 
+// FollowPlan has the calls noted that the faults of the test's own plan may strike, as if a storm had begun. A sweep
+// keeps to real storms, so this does nothing for one.
+func (sv *Surveyor) FollowPlan(storm func() Storm) {
+	s, in := sv.survey, sv.in
+	if s == nil || sv.clocks != nil {
+		return
+	}
+	g := &generator{in: in, storm: storm(), began: in.now()}
+	in.sites.change(func() { s.storms = append(s.storms, surveyedStorm{g, len(s.calls)}) })
+}
+
 // sweeps reports whether the calls of a node get the faults of a sweep. A server's do only if the
 // storm has no other nodes, since the server is then what is being tested.
 func (s *Storm) sweeps(node string) bool {

@@ -16,6 +16,8 @@ import (
 type Hit struct {
 	Fault Fault
 	Place Place
+	// Node is the victim that has made the call, if the fault strikes several nodes alike.
+	Node string `json:",omitempty"`
 	// Before has the other sites that its victims have called before, the latest first. It has at
 	// most WindowSites.
 	Before []Place `json:",omitempty"`
@@ -23,6 +25,17 @@ type Hit struct {
 	Task string `json:",omitempty"`
 	// At is when it has struck, or when its call has come.
 	At time.Duration
+	// Repeats has, for the Earlier of a Window, the calls between this one and the next of that list. Their sites are
+	// named already. It begins with the latest, and has at most maxRepeats.
+	Repeats []Hit `json:",omitempty"`
+}
+
+// Line returns the line by which to withhold the fault, or only its part on [Hit.Node].
+func (h Hit) Line() string {
+	if h.Node == "" {
+		return h.Fault.String()
+	}
+	return h.Fault.lineFor(h.Node)
 }
 
 // A Window has one fault at each of the sites around the one where it has struck.
@@ -84,11 +97,6 @@ func (f *Fault) Kills() bool {
 	return slices.ContainsFunc(f.sweepStrikes(), func(st sweepStrike) bool { return st.effect == ProcessKilled })
 }
 
-// withholds reports whether a fault is left out. The caller is inside kernel.Unmarked.
-func (in *Injector) withholds(f Fault) bool {
-	return in.Withheld != nil && slices.Contains(in.Withheld, f.String())
-}
-
 func (in *Injector) idles(f Fault) (yes bool) {
 	if in.Idle != "" {
 		kernel.Unmarked(0, func() { yes = f.String() == in.Idle })
@@ -130,12 +138,14 @@ func (sv *Surveyor) Hits(class string) (all []Hit) {
 			continue
 		}
 		all = append(all, f.hit(sv.survey.exposed(&f)))
-		if f.Spec().Victims != Nodes || len(f.victims) < 2 {
+		if !f.isDivisible() {
 			continue
 		}
 		for alone := range slices.Chunk(f.victims, 1) {
 			f.victims = alone
-			all = append(all, f.hit(sv.survey.exposed(&f)))
+			hit := f.hit(sv.survey.exposed(&f))
+			hit.Node = alone[0]
+			all = append(all, hit)
 		}
 	}
 	return all
@@ -146,6 +156,9 @@ func (f *struck) hit(calls []*surveyedCall, at int) Hit {
 		return Hit{Fault: f.Fault, At: f.at, Place: f.withoutCall()}
 	}
 	h := Hit{Fault: f.Fault, At: f.at, Place: calls[at].place()}
+	if f.isDivisible() && slices.Contains(f.victims, calls[at].Node) {
+		h.Node = calls[at].Node
+	}
 	const maxCalls = 256 // a window that has opened before those is left to minimizing
 	for i := at - 1; i >= max(at-maxCalls, 0) && len(h.Before) < WindowSites; i-- {
 		if p := calls[i].place(); !p.Is(h.Place) && !slices.ContainsFunc(h.Before, p.Is) {
@@ -201,6 +214,9 @@ func (s *survey) exposed(f *struck) (calls []*surveyedCall, at int) {
 // WindowSites is how many sites a Window has on each side.
 const WindowSites = 12
 
+// maxRepeats limits [Hit.Repeats].
+const maxRepeats = 15
+
 // Window returns the sites around the Idle fault of a world that has ended. That includes the calls
 // which the fault would have prevented. It returns nil unless Survey was called and the fault's
 // moment has come.
@@ -215,25 +231,35 @@ func (sv *Surveyor) Window() *Window {
 	}
 	f := &s.struck[i]
 	calls, at := s.exposed(f)
-	side := func(from, step int) (hits []Hit) {
-		seen := make(map[*surveyedSite][]statement)
-		for i := from; i >= 0 && i < len(calls) && len(hits) < WindowSites; i += step {
-			c, asks := calls[i], calls[i]
-			if !c.site.swept {
-				asks = c.request
-			}
-			what := statement{command: c.Kind + asks.statement.command}
-			if len(seen[asks.site]) > maxStatements || slices.Contains(seen[asks.site], what) {
+	return &Window{
+		Struck:  f.hit(calls, at),
+		Earlier: s.side(f, calls, min(at, len(calls)-1), -1), Later: s.side(f, calls, at+1, 1),
+	}
+}
+
+// side returns the fault at each site on one side of a window. Step is the direction in which it goes from a call.
+func (s *survey) side(f *struck, calls []*surveyedCall, from, step int) (hits []Hit) {
+	seen := make(map[*surveyedSite][]statement)
+	for i := from; i >= 0 && i < len(calls) && len(hits) < WindowSites; i += step {
+		c, asks := calls[i], calls[i]
+		if !c.site.swept {
+			asks = c.request
+		}
+		what := statement{command: c.Kind + asks.statement.command}
+		list := &hits
+		if len(seen[asks.site]) > maxStatements || slices.Contains(seen[asks.site], what) {
+			if step > 0 || hits == nil || len(hits[len(hits)-1].Repeats) == maxRepeats {
 				continue
 			}
+			list = &hits[len(hits)-1].Repeats
+		} else {
 			seen[asks.site] = append(seen[asks.site], what)
-			if moved, ok := s.moved(f, c, asks.storm); ok {
-				hits = append(hits, Hit{Fault: moved, Place: c.place(), Task: c.userPath().Task, At: c.at})
-			}
 		}
-		return hits
+		if moved, ok := s.moved(f, c, asks.storm); ok {
+			*list = append(*list, Hit{Fault: moved, Place: c.place(), Task: c.userPath().Task, At: c.at})
+		}
 	}
-	return &Window{Struck: f.hit(calls, at), Earlier: side(min(at, len(calls)-1), -1), Later: side(at+1, 1)}
+	return hits
 }
 
 // moved returns a fault as it would be at another call. A disk then fails only briefly.

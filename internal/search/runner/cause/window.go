@@ -75,7 +75,13 @@ func (s *windowSearch) fails(i int, at faults.Hit, luck uint64) bool {
 	if c.Faults[i] = at.Fault; luck != 0 {
 		c.Luck, c.FIFO = c.Luck+luck, false
 	}
-	return s.same(s.run(c, worker.Options{}).Failure)
+	if luck == 0 {
+		return s.same(s.run(c, worker.Options{}).Failure)
+	}
+	// With another timing, the fault may wait for a later call, and so fall into the window that is known already.
+	o := s.run(c, worker.Options{Hits: at.Fault.Class()})
+	own := slices.IndexFunc(o.Hits, func(hit faults.Hit) bool { return hit.Fault.String() == at.Fault.String() })
+	return s.same(o.Failure) && (own < 0 || o.Hits[own].Place.Is(at.Place))
 }
 
 // failsIn reports whether that holds in at least so many of the other lucks.
@@ -93,7 +99,8 @@ func (s *windowSearch) failsIn(least, i int, at faults.Hit) bool {
 // same symptom.
 func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 	f := s.Smallest.Case.Faults[i]
-	w := s.run(s.Smallest.Case, worker.Options{Window: f.String()}).Window
+	idle := s.run(s.Smallest.Case, worker.Options{Window: f.String()})
+	w := idle.Window
 	if w == nil {
 		return nil, false
 	}
@@ -104,21 +111,15 @@ func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 	if f.Kind != cause.Class {
 		cause.Kind = f.Kind
 	}
-	var opening *faults.Hit
-	for _, at := range w.Earlier {
-		if s.spent() {
-			break
-		}
-		// A process may have to die in the middle of a call, where no moved fault falls.
-		hasFailed := opening == nil && f.Kills() && at.Place.Is(w.Struck.Place)
-		if !hasFailed && !s.fails(i, at, 0) && (opening == nil || !s.failsIn(1, i, at)) {
-			cause.Exact, opens = true, true
-			break
-		}
-		cause.Sites, opening = slices.Insert(cause.Sites, 0, at.Place), &at
+	if s.same(idle.Failure) { // a known bug strikes without this fault, which would so seem to do harm anywhere
+		cause.Sites, cause.Stray = []faults.Place{w.Struck.Place}, true
+		return cause, false
 	}
-	if n := len(w.Earlier); n < faults.WindowSites && len(cause.Sites) == n { // there is no earlier site
-		cause.Exact = true
+	var opening *faults.Hit
+	cause.Sites, opening, opens = s.earlierSites(i, w)
+	hasNoEarlier := len(w.Earlier) < faults.WindowSites && len(cause.Sites) == len(w.Earlier)
+	if first := s.firstOfRepeats(i, opening); first != nil {
+		cause.Sites, opening = slices.Insert(cause.Sites, 0, first.Place), first
 	}
 	for _, at := range w.Later {
 		if s.spent() {
@@ -130,19 +131,60 @@ func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 			break
 		}
 	}
-	cause.Exact = cause.Exact && opening != nil && s.failsIn(otherLucks-1, i, *opening)
 	if opening == nil {
 		cause.Sites = []faults.Place{w.Struck.Place}
+		cause.Stray = f.Spec().Ending && cause.Placed() // any other fault lasts, and may be harmless if it begins later
+		return cause, opens
 	}
+	cause.Exact = (opens || hasNoEarlier) && s.failsIn(otherLucks-1, i, *opening)
+	// The site at which the fault has struck may be harmless, and may come before the one that opens the window.
+	cause.Sites = cause.Sites[slices.IndexFunc(cause.Sites, opening.Place.Is):]
 	seen := make(map[string]bool) // a site may come on both sides
 	cause.Sites = slices.DeleteFunc(cause.Sites, func(at faults.Place) (again bool) {
 		again, seen[at.ID] = seen[at.ID], true
 		return again
 	})
-	if opening != nil {
-		markConcurrent(cause.Sites, slices.Concat(w.Earlier, w.Later), opening.Task)
-	}
+	markConcurrent(cause.Sites, slices.Concat(w.Earlier, w.Later), opening.Task)
 	return cause, opens
+}
+
+// earlierSites returns the sites of a window up to the one where the i-th fault has struck, and the first at which it
+// does harm. It reports whether it has come to a harmless one.
+func (s *windowSearch) earlierSites(i int, w *faults.Window) (sites []faults.Place, opening *faults.Hit, opens bool) {
+	f := s.Smallest.Case.Faults[i]
+	for n, at := range w.Earlier {
+		if s.spent() {
+			break
+		}
+		isStruck := n == 0 && at.Place.Is(w.Struck.Place)
+		switch {
+		case isStruck && f.Kills(): // the process may have died in the middle of this call, where no moved fault falls
+			opening = &at
+		case s.fails(i, at, 0), opening != nil && s.failsIn(1, i, at):
+			opening = &at
+		case isStruck && f.Spec().Ending && at.At > w.Struck.At: // the stop has come before this call, which is too late
+		default:
+			return sites, opening, true
+		}
+		sites = slices.Insert(sites, 0, at.Place)
+	}
+	return sites, opening, false
+}
+
+// firstOfRepeats returns the earliest call before an opening at which the i-th fault still does harm, or nil. The site
+// that really opens a window may have been called again within it, and any other would seem to open it then.
+func (s *windowSearch) firstOfRepeats(i int, opening *faults.Hit) *faults.Hit {
+	if opening == nil {
+		return nil
+	}
+	var first *faults.Hit
+	for _, at := range opening.Repeats {
+		if s.spent() || !s.fails(i, at, 0) {
+			break
+		}
+		first = &at
+	}
+	return first
 }
 
 // markConcurrent marks the sites of a window that belong to another task than the one that opens it.

@@ -108,7 +108,7 @@ func TestFaultThatMinimizingMovesIntoAnotherWindowIsMovedBack(t *testing.T) {
 		o.Failure = &results.Failure{Property: "all is done", At: time.Hour}
 		if name := windows[kill.When.At]; task.Window != "" {
 			hit := faults.Hit{Fault: kill, Place: faults.Place{ID: name, Path: name, Name: name}}
-			o.Window = &faults.Window{Struck: hit, Earlier: []faults.Hit{hit}}
+			o.Failure, o.Window = nil, &faults.Window{Struck: hit, Earlier: []faults.Hit{hit}}
 		}
 		return o
 	}

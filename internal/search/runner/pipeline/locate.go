@@ -140,9 +140,10 @@ func (v *investigation) causeOf(r Result, o *pool.Outcome) *plan.Cause {
 	}
 	q := v.inquiry(r)
 	q.Smallest = o
-	// The window of one bug may end where the window of another begins, and both may fail the same check.
+	// The window of one bug may end where the window of another begins, and both may fail the same check. A window
+	// may also end where it opens again for the next value, and would then take in whatever lies between.
 	isSame := func(f *results.Failure) bool {
-		return samebug.Reproduces(v.want, f) && samebug.SharesDetail(o.Failure, f)
+		return samebug.Reproduces(v.want, f) && samebug.SharesDetail(o.Failure, f) && f.Harmed.Includes(o.Failure.Harmed)
 	}
 	return q.Cause(isSame, r.Budget/causeShare)
 }
