@@ -35,8 +35,11 @@ func (s *Spec) resolveRollout(sc *Scenario) {
 		sc.NotDeployed = s.Actions[sc.Steps[1].Action].Name + " is not sent to the old release, which does not accept it"
 	case sc.IsRelay():
 		s.need(deployed(sc, UpgradeFirst))
-	case isNew && sc.Rollout.IsServedByOld():
+	case isNew && (sc.Rollout.IsServedByOld() || sc.Rollout.InUse):
 		sc.NotDeployed = name + " is not sent before the upgrade, since the old release does not accept it"
+	case sc.Rollout.InUse && sc.Rollout.IsMixed():
+		s.need(deployed(sc, UpgradeFirst))
+	case sc.Rollout.InUse: // only the upgrade itself can fail
 	case isNew:
 		sc.upgrades = []Upgrade{UpgradeFirst}
 	case sc.Rollout.Interrupt > 0, s.owesOldEffect(sc):
@@ -219,7 +222,7 @@ func (s *Spec) deployFindings(h History) []Finding {
 func (s *Spec) JudgeUnsent(sc *Scenario) (Verdict, []Script) {
 	return ask(s, func(*profile) Verdict {
 		v := Verdict{Warnings: []string{sc.NotDeployed}}
-		if sc.IsRelay() || sc.IsRaceOfReleases() {
+		if sc.lacksSerialOrder() || sc.IsRaceOfReleases() {
 			return v
 		}
 		inOld := s.reference(deployed(sc, UpgradeLast))

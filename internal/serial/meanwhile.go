@@ -32,6 +32,8 @@ func (s *Spec) JudgeMeanwhile(h History, r Reading) (Verdict, []Script) {
 			return Verdict{}
 		case r.Changes == nil:
 			return Verdict{Findings: m.failingWrite()}
+		case sc.Rollout.InUse: // no cache has had the time to expire
+			return Verdict{Findings: m.failingReads(r.Changes)}
 		}
 		return Verdict{Findings: slices.Concat(m.failingReads(r.Changes), m.gaps(r.Changes))}
 	})

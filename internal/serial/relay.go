@@ -13,7 +13,10 @@ import (
 // write, so this file asks only for what they agree on.
 
 // IsRelay reports whether a scenario sends one write to the new release, and another that builds on it to the old one.
-func (sc *Scenario) IsRelay() bool {
+func (sc *Scenario) IsRelay() bool { return sc.lacksSerialOrder() && !sc.Rollout.InUse }
+
+// lacksSerialOrder reports whether several requests come at different stages of a deploy, as they do in no reference.
+func (sc *Scenario) lacksSerialOrder() bool {
 	return sc.Rollout != nil && !sc.IsRaceOfReleases() && len(inputsOf(sc.Steps)) > 1
 }
 

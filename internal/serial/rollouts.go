@@ -53,6 +53,18 @@ func (l *lister) addRollouts(t *trial) {
 		last := len(t.setup) - 1
 		l.addRollout(rollout, t.setup[:last], l.send(t.setup[last], plan.Afterwards), sequences[0][0])
 	}
+	l.addRolloutInUse(t)
+}
+
+// addRolloutInUse adds a scenario that begins as production does. A client has repeated its request, and may so have
+// stored a duplicate. The old processes have prepared their statements, and still rely on them after the migration.
+func (l *lister) addRolloutInUse(t *trial) {
+	rollout, send := l.Deploy.inUse(), l.send(t.action, plan.Afterwards)
+	steps := []plan.Step{send, send}
+	if rollout.IsMixed() {
+		steps = append(steps, l.another(t.action, plan.Afterwards))
+	}
+	l.addRollout(rollout, t.setup, steps...)
 }
 
 // addMigrationOfAll adds a scenario whose migration meets the data of all writes together.
@@ -86,6 +98,19 @@ func (d *Deploy) relay() (plan.Rollout, bool) {
 		}
 	}
 	return plan.Rollout{Rollback: plan.BeforeRequest}, d.RollsBack && lasting(d.Nodes) > 0
+}
+
+// inUse returns the first stage at which the old release has the new schema, and still serves a client. If there is
+// none, it upgrades no node.
+func (d *Deploy) inUse() plan.Rollout {
+	for _, r := range d.mixedRollouts() {
+		done, left := d.Nodes[:r.Upgraded], d.Nodes[r.Upgraded:]
+		hasOtherServer := lasting(done) == 1 && (r.Server == plan.OldRelease || r.Client > 0)
+		if lasting(left) == len(left) && (lasting(done) == 0 || hasOtherServer) {
+			return plan.Rollout{InUse: true, Upgraded: r.Upgraded, Client: r.Client}
+		}
+	}
+	return plan.Rollout{InUse: true}
 }
 
 // rollouts returns the stages for a write whose work takes some time. The sweep adds each further commit once a

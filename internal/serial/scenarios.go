@@ -95,7 +95,7 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 			}
 			return sc
 		}
-		if !sc.IsRelay() {
+		if !sc.lacksSerialOrder() {
 			s.chooseFinals(p, sc)
 		}
 		switch {
@@ -106,7 +106,7 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 		default:
 			s.resolveRollout(sc)
 		}
-		if sc.IsRelay() || sc.NotDeployed != "" {
+		if sc.lacksSerialOrder() || sc.NotDeployed != "" {
 			return sc
 		}
 		if !sc.IsBurst() {

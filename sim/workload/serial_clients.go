@@ -18,6 +18,7 @@ import (
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/requests"
+	"github.com/terrella-go/terrella/internal/serial/scenario"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/world/control"
 	"github.com/terrella-go/terrella/sim"
@@ -325,9 +326,9 @@ func (s *serialClients[C]) remember(input serial.Input, got reply) {
 	}
 }
 
-func (s *serialClients[C]) Get() state.State { return s.getThrough(0) }
+func (s *serialClients[C]) Get() state.State { return s.getThrough(0, scenario.UsualTries) }
 
-func (s *serialClients[C]) getThrough(client int) (all state.State) {
+func (s *serialClients[C]) getThrough(client, tries int) (all state.State) {
 	unanswered := func(action int) bool {
 		_, has := s.known(serial.Main).answers[s.actions[action].Name]
 		return !has
@@ -337,7 +338,7 @@ func (s *serialClients[C]) getThrough(client int) (all state.State) {
 		if !r.Reads || slices.ContainsFunc(r.Needs, unanswered) {
 			continue
 		}
-		body, err := s.get(client, i)
+		body, err := s.get(client, i, tries)
 		t := &state.Table{Name: r.Name, Origin: state.Read, Rows: state.Document(body)}
 		if err != nil {
 			t.Rows = []state.Row{state.Row{}.With(serial.StatusColumn, strconv.Itoa(statusOf(err)))}
@@ -351,9 +352,8 @@ func (s *serialClients[C]) getThrough(client int) (all state.State) {
 	return all
 }
 
-// get tries a GET request a few times, since a server may first have to notice its dead connections.
-func (s *serialClients[C]) get(client, action int) (body string, err error) {
-	const tries = 4
+// get sends a GET request until it gets a response that is no server error, but at most so many times.
+func (s *serialClients[C]) get(client, action, tries int) (body string, err error) {
 	var got reply
 	for range tries {
 		got, err = s.send(client, serial.Input{Action: action}, nil)

@@ -41,6 +41,9 @@ type Rollout struct {
 	// Racing says that both releases run for all steps, which may have a fault. An overtaking request goes to the
 	// release that is not the Server.
 	Racing bool `json:"racing,omitempty"`
+	// InUse says that the old release has served the first two requests of the scenario before the deploy. A third one
+	// goes to the same processes, once the nodes have been upgraded.
+	InUse bool `json:"in_use,omitempty"`
 }
 
 // A Release is one of the two in a deploy.
@@ -126,6 +129,10 @@ func (r *Rollout) Stage() (text string) {
 			text += fmt.Sprintf(", beginning with the %s release", r.Server)
 		}
 		return text
+	case r.InUse && r.IsMixed():
+		return "twice before the deploy, and again after the upgrade of " + source.Count(r.Upgraded, "node")
+	case r.InUse:
+		return "twice before the deploy"
 	case r.IsMixed():
 		text = "after the upgrade of " + source.Count(r.Upgraded, "node")
 		if r.Server != "" {
@@ -176,7 +183,7 @@ func (r *Rollout) check(s Scenario) error {
 	isSkip := func(step Step) bool { return step.Skip > 0 }
 	problem := ""
 	switch {
-	case len(s.Requests()) > 2 || first.Copies > 0 || s.HasTest():
+	case len(s.Requests()) > 2 && !r.InUse, first.Copies > 0, s.HasTest():
 		return errors.New("plan.scenario has a rollout, so its setup has to be followed by one or two requests")
 	case r.From != "" && !commitHash.MatchString(r.From):
 		problem = "is from no whole hash of a commit"
@@ -193,6 +200,12 @@ func (r *Rollout) check(s Scenario) error {
 			return nil
 		}
 		problem = "is racing, so it needs upgraded nodes, and can only name a commit and a server besides"
+	case r.InUse:
+		isPlain := *r == Rollout{From: r.From, Upgraded: r.Upgraded, Client: r.Client, InUse: true}
+		if isPlain && len(s.Requests()) == 2+min(r.Upgraded, 1) && !slices.ContainsFunc(s.Steps, isSkip) {
+			return nil
+		}
+		problem = "is in use, so it needs two requests and a third for any upgraded nodes, and can only name a client besides"
 	case first.Request == "":
 		problem = "is not racing, so the setup has to be followed by a request"
 	case len(s.Requests()) == 2 && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):

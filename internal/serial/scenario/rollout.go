@@ -124,6 +124,17 @@ func (r *run) others(release plan.Release) []*sim.Node {
 	return r.running(release.Other())
 }
 
+// earlierReplicas returns the nodes that are upgraded before another one with their name.
+func (r *run) earlierReplicas() (nodes []string) {
+	for i, turn := range r.turns {
+		hasName := func(later control.Turn) bool { return later.Service == turn.Service }
+		if turn.Service != "" && slices.ContainsFunc(r.turns[i+1:], hasName) {
+			nodes = append(nodes, turn.Node)
+		}
+	}
+	return nodes
+}
+
 // prefer has the names that both releases share lead to one of them, until end is called.
 func (r *run) prefer(release plan.Release) (end func()) {
 	return r.inside.Avoid(namesOf(r.others(release)))

@@ -37,11 +37,11 @@ type Test struct {
 	serial.Workload
 	Clients Clients
 	// These are needed only for a deploy. Servers is how many addresses the clients have, and AwaitServers waits a
-	// while for those to listen again. GetThrough is Clients.Get for any client. Texts has the request of each action
-	// as the test lists it, or "".
+	// while for those to listen again. GetThrough is Clients.Get for any client and number of tries. Texts has the
+	// request of each action as the test lists it, or "".
 	Servers      int
 	AwaitServers func()
-	GetThrough   func(client int) state.State
+	GetThrough   func(client, tries int) state.State
 	Texts        []string
 	// DeployFrom and NoRollback are as the test has set them.
 	DeployFrom string
@@ -64,6 +64,9 @@ type run struct {
 	waiting
 	rollout
 }
+
+// UsualTries is how often a GET request is tried, since a server may first have to notice its dead connections.
+const UsualTries = 4
 
 // Run is called by the test's function.
 func Run(w *sim.World, t Test) {
@@ -96,6 +99,8 @@ func Run(w *sim.World, t Test) {
 	case scenario.Rollout == nil:
 		c.takeSteps(delay)
 		c.judge()
+	case scenario.Rollout.InUse:
+		c.takeRolloutInUse()
 	case c.takeRollout():
 		c.judge()
 	}

@@ -100,6 +100,31 @@ func (c *check) takeRelay() {
 	c.reportOn(serial.RelayJudgement, append(stored, c.readResults()...))
 }
 
+// takeRolloutInUse sends all requests to the replicas that are upgraded last, before the deploy and during it.
+func (c *check) takeRolloutInUse() {
+	stage, sc := c.beginStage(), c.history.Scenario
+	end := c.inside.Avoid(c.earlierReplicas())
+	send := func(i int) {
+		c.history.Calls = append(c.history.Calls, c.call(sc, stage.Client, sc.Steps[i].Input, i))
+		time.Sleep(c.settle)
+	}
+	c.inside.Mark(faults.Requesting)
+	send(0)
+	send(1)
+	c.GetThrough(stage.Client, UsualTries)
+	if stage.IsMixed() {
+		c.upgrade(stage.Upgraded)
+		// The process has been up all the time, and may fail only once. So nothing is tried again.
+		send(2)
+		c.reportOn(serial.InterimJudgement, nil)
+		if results := c.track(c.results, c.GetThrough(stage.Client, 1)); results != nil {
+			c.reportOn(serial.InterimJudgement, results)
+		}
+	}
+	end()
+	c.endStage()
+}
+
 func (c *check) beginStage() *plan.Rollout {
 	stage := c.history.Scenario.Rollout
 	c.beginDeploy()
@@ -186,7 +211,7 @@ func (c *check) sendStep(i int, stage *plan.Rollout) bool {
 
 func (c *check) readMeanwhile(client int) {
 	var results state.Changes
-	if c.noteQueries(func() { results = c.track(c.results, c.GetThrough(client)) }); results != nil {
+	if c.noteQueries(func() { results = c.track(c.results, c.GetThrough(client, UsualTries)) }); results != nil {
 		c.reportOn(serial.InterimJudgement, results)
 	}
 }
