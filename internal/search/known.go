@@ -30,6 +30,8 @@ type Bug struct {
 	NewSteady func(key uint64, known results.Values) results.Values
 	// Relocate, unless it is nil, returns the cause as it is after the edits since the bug was saved, or nil.
 	Relocate func() *plan.Cause
+	// Telltales, unless it is nil, returns what [Telltales] does. The bug explains no run that lacks one of them.
+	Telltales func() []string
 }
 
 // Known has the bugs of a test in the order in which they were found.

@@ -51,6 +51,9 @@ func (k Known) Subtract(p pool.Pool, t pool.Task, o *pool.Outcome) Remainder {
 				triedRestarts = true
 				hidden = k.afterPlainRestarts(p, r, bug, hidden.Met)
 			}
+			if hidden.Outcome == nil {
+				hidden = k.onFewerLinks(p, r, e, hidden.Met)
+			}
 			if hidden.Outcome != nil {
 				return hidden
 			}
@@ -127,6 +130,8 @@ type explanation struct {
 	bug int
 	// past is the task that goes past the failure, and without is the one that leaves the bug out.
 	past, without pool.Task
+	// hits are the faults that the latter leaves out.
+	hits []faults.Hit
 }
 
 // explain returns nil if no bug explains the failure of a run.
@@ -151,15 +156,18 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		if bug.NeedsNoFault {
 			if w, ok := bug.waiverFor(p, r.Task, o); ok {
 				past := waiving(r.Task, w)
-				return &explanation{i, past, past}
+				return &explanation{bug: i, past: past, without: past}
 			}
+			continue
+		}
+		if bug.Telltales != nil && !o.HasTaken(bug.Telltales()) {
 			continue
 		}
 		hits := slices.DeleteFunc(bug.hitsIn(o, next), func(hit faults.Hit) bool { return bug.harmsMore(p, r.Task, o, hit) })
 		if len(hits) == 0 || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}
-		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), forOtherFaults(r.Task)}
+		e := &explanation{i, waiving(r.Task, bug.waiver(r.Failure)), forOtherFaults(r.Task), hits}
 		for _, hit := range hits {
 			e.without.Withheld = append(slices.Clip(e.without.Withheld), hit.Line())
 		}

@@ -29,6 +29,8 @@ type Accepted struct {
 	IsLimited bool `json:"limited,omitempty"`
 	// Moved is the cause of a file as it is in today's program, if an edit has moved its lines.
 	Moved *plan.Cause `json:"moved,omitempty"`
+	// Telltales are the branches that the failure of a file needs, if that has been found out; see search.Telltales.
+	Telltales []string `json:"telltales,omitempty"`
 }
 
 // IsJudged reports whether the kind is a file that the search compares failures with, and not the world. Only

@@ -2,6 +2,7 @@ package results
 
 import (
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
@@ -87,6 +88,8 @@ type Outcome struct {
 	// Window and Hits answer the options that have these names.
 	Window *faults.Window `json:"window,omitempty"`
 	Hits   []faults.Hit   `json:"hits,omitempty"`
+	// Branches are the sorted lines at which the user's code has taken one. They come with Hits, unless the run is recorded.
+	Branches []string `json:"branches,omitempty"`
 	// Serial is nil unless the test uses workload.Serial.
 	Serial *Serial `json:"serial,omitempty"`
 	// Basis answers Options.NotesBasis. It is nil if more than that has decided the outcome.
@@ -191,4 +194,9 @@ type Check struct {
 	Name    string `json:"name"`
 	Reached uint64 `json:"reached"`
 	Held    uint64 `json:"held"`
+}
+
+// HasTaken reports whether some lines are all among [Outcome.Branches].
+func (o *Outcome) HasTaken(branches []string) bool {
+	return !slices.ContainsFunc(branches, func(line string) bool { return !slices.Contains(o.Branches, line) })
 }

@@ -21,6 +21,8 @@ type withoutKnown struct {
 	limitOf func(file string) results.Limit
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
+	// telltales has those of the files that have been asked for them.
+	telltales map[string][]string
 	// twins has what each file that needs no fault names in the twins of the latest world.
 	twins map[string]*search.Twins
 	// newSteady has the steady values that the baseline lacks.
@@ -45,7 +47,7 @@ func newWithoutKnown(p Program, limitOf func(file string) results.Limit) *withou
 	return &withoutKnown{
 		Program: p, limitOf: limitOf,
 		moved: make(map[string]*plan.Cause), twins: make(map[string]*search.Twins),
-		newSteady: make(map[knownCheck]results.Values),
+		telltales: make(map[string][]string), newSteady: make(map[knownCheck]results.Values),
 	}
 }
 
@@ -67,7 +69,7 @@ func (p *withoutKnown) RunBranch(b *branches.Branch) *pool.Outcome {
 	return p.subtract(b.Task, o)
 }
 
-func (p *withoutKnown) State() any { return [2]any{p.Program.State(), len(p.moved)} }
+func (p *withoutKnown) State() any { return [3]any{p.Program.State(), len(p.moved), len(p.telltales)} }
 
 func (p *withoutKnown) Want(f *results.Failure) {
 	p.met = nil
@@ -145,6 +147,12 @@ func (p *withoutKnown) bugOf(name string, file *plan.File) search.Bug {
 		}
 		return p.moved[name]
 	}
+	bug.Telltales = func() []string {
+		if _, done := p.telltales[name]; !done {
+			p.telltales[name] = search.Telltales(p.runAsItIs, bug)
+		}
+		return p.telltales[name]
+	}
 	bug.NewSteady = func(key uint64, known results.Values) results.Values {
 		check := knownCheck{name, key}
 		if _, done := p.newSteady[check]; !done {
@@ -166,6 +174,7 @@ func (p *withoutKnown) mark(o *pool.Outcome, met []string) *pool.Outcome {
 			continue
 		}
 		a.Occurred, a.Moved = slices.Contains(met, a.Name), p.moved[a.Name]
+		a.Telltales = p.telltales[a.Name]
 		if a.Occurred {
 			a.Exceeded = p.latest.Exceeds(a.Name)
 			a.Values, a.MostValues = p.values[a.Name], p.mostValues[a.Name]

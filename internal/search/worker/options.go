@@ -39,7 +39,7 @@ type Options struct {
 	// Window, if it is not empty, is the line of a fault that is to do nothing. It asks for
 	// Outcome.Window.
 	Window string `json:"window,omitempty"`
-	// Hits, if it is not empty, is a class of faults. It asks for Outcome.Hits.
+	// Hits, if it is not empty, is a class of faults. It asks for Outcome.Hits and Outcome.Branches.
 	Hits string `json:"hits,omitempty"`
 	// Unaccept has the failures of accepted files fail the world.
 	Unaccept bool `json:"unaccept,omitempty"`

@@ -52,7 +52,7 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 	w.over.Store(true)
 	endWatch()
 	if h.QuietSweep && c.Quiet {
-		usersBranches() // otherwise each branch of the sweep would look up their lines anew
+		usersBranches(coverage.Branches.SinceRestart) // otherwise each branch of the sweep would look up their lines anew
 	}
 	if reason == noRetry {
 		o.maskSecrets()
@@ -198,7 +198,7 @@ func (p *program) kernelConfig(o *outcome, h how) kernel.Config {
 	if followsScript(c, h) {
 		config.Steered = &kernel.Schedule{Script: c.Script}
 	}
-	if o.asked.Cover || plansSweep(h.Options) || h.Endings != nil || h.QuietSweep && c.Quiet {
+	if o.asked.Cover || o.listsBranches() || plansSweep(h.Options) || h.Endings != nil || h.QuietSweep && c.Quiet {
 		config.Branches = &coverage.Branches
 	}
 	return config

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/world/hooks/site"
@@ -27,7 +28,7 @@ func (c serialControl) SharesEnding(likeness string) bool {
 			return
 		}
 		sum := sha256.New()
-		fmt.Fprintln(sum, likeness, ofCalls, usersBranches())
+		fmt.Fprintln(sum, likeness, ofCalls, usersBranches(coverage.Branches.SinceRestart))
 		for _, n := range w.nodes.All() {
 			fmt.Fprintln(sum, n.Name, n.Incarnation())
 		}
@@ -37,9 +38,9 @@ func (c serialControl) SharesEnding(likeness string) bool {
 	return out.SharesEnding
 }
 
-// usersBranches returns those that the user's code has taken since the storm began.
-func usersBranches() (names []string) {
-	for b := range coverage.Branches.SinceRestart {
+// usersBranches returns the lines of those branches that are in the user's code.
+func usersBranches(taken iter.Seq[kernel.Branch]) (names []string) {
+	for b := range taken {
 		if name := site.OwnLine(uintptr(b)); name != "" {
 			names = append(names, name)
 		}

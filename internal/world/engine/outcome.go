@@ -126,6 +126,9 @@ func (o *outcome) report() *pool.Outcome {
 	if o.asked.Hits != "" {
 		out.Hits = w.injector.Surveyor.Hits(o.asked.Hits)
 	}
+	if o.listsBranches() {
+		out.Branches = slices.Compact(usersBranches(coverage.Branches.Set))
+	}
 	if o.asked.Cover {
 		out.Handlers, out.Milestones = coverage.Handlers(), w.milestones()
 		if old := (worldControl{w}).OldRelease(); old != "" { // its files are in a directory with that name
@@ -148,6 +151,10 @@ func (o *outcome) report() *pool.Outcome {
 		out.Checks = append(out.Checks, results.Check{Kind: id.kind.String(), Name: id.name, Reached: n.reached, Held: n.held})
 	}
 	return out
+}
+
+func (o *outcome) listsBranches() bool {
+	return o.asked.Hits != "" && o.world.recorder.Branches() == nil
 }
 
 // told returns the failure of a world as the runner has it, or nil.

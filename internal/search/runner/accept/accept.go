@@ -131,6 +131,16 @@ func IsExceeded(o *pool.Outcome, name string) bool {
 	return slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Name == name && a.Exceeded })
 }
 
+// Telltales returns the branches that the failure of a file needs, as far as the search has found out for a world.
+func Telltales(o *pool.Outcome, name string) []string {
+	for _, a := range o.Accepted {
+		if a.Name == name {
+			return a.Telltales
+		}
+	}
+	return nil
+}
+
 // WithoutFault returns the accepted file that needs no fault and may cover the failure of a world, or "".
 func WithoutFault(o *pool.Outcome) string {
 	for a, file := range accepted(o) {

@@ -11,8 +11,11 @@ import (
 	"github.com/terrella-go/terrella/internal/failure/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/runner/accept"
+	"github.com/terrella-go/terrella/internal/search/worker"
 	"github.com/terrella-go/terrella/internal/world/faults"
 )
+
+const ifSameBug = "If it is the same bug, update the baseline, or accept the new file too."
 
 // compareWithAccepted looks for the accepted file that covers a minimized failure with some cause. A world
 // can't always tell that by itself, as when a fault falls into the window just after an unrelated call.
@@ -37,7 +40,12 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		}
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
 		if samebug.Covers(known, found) && samebug.CoversSymptom(known, first) && r.trigger(cause) >= 0 {
-			return Location{Cause: cause, AcceptedBy: name}
+			if p.hasTelltales(r, name) {
+				return Location{Cause: cause, AcceptedBy: name}
+			}
+			notesOnClass = append(notesOnClass, fmt.Sprintf("The test accepts %s, whose failure runs code that this one "+
+				"does not.\n%s", outside.Line(name), ifSameBug))
+			continue
 		}
 		switch note := outside.Lines(whyNotAccepted(name, known, first, found)); {
 		case note == "":
@@ -52,6 +60,16 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 		at.notes = append(at.notes, notes[0])
 	}
 	return at
+}
+
+// hasTelltales reports whether a minimized failure takes all branches that the failure of an accepted file needs.
+func (p *Pipeline) hasTelltales(r Result, file string) bool {
+	telltales := accept.Telltales(r.First, file)
+	if len(telltales) == 0 {
+		return true
+	}
+	how := worker.Options{Unaccept: true, Hits: faults.AllClasses}
+	return p.Host.Run(pool.Task{Case: r.Smallest().Case, Options: how}).HasTaken(telltales)
 }
 
 // beyondLimits names the entries of the baseline that would cover the failure of a world, but for its values.
@@ -70,8 +88,8 @@ func beyondLimits(o *pool.Outcome) (notes []string) {
 // The failure is given as it was first found, and as it was minimized.
 func whyNotAccepted(name string, known, first, found *results.Failure) string {
 	differs := func(how string, accepted, here any) string {
-		return fmt.Sprintf("The test accepts %s, which has %s.\n    accepted: %s\n    here:     %s\n"+
-			"If it is the same bug, update the baseline, or accept the new file too.", name, how, accepted, here)
+		return fmt.Sprintf("The test accepts %s, which has %s.\n    accepted: %s\n    here:     %s\n%s",
+			name, how, accepted, here, ifSameBug)
 	}
 	oneLine := func(f *results.Failure) string { return strings.Join(strings.Fields(f.Message), " ") }
 	symptom, cause := samebug.CoversSymptom(known, found), samebug.Covers(known, known.With(found.Cause))
