@@ -75,7 +75,7 @@ func (b Bug) stopsInWindow(all []faults.Hit, next func(faults.Hit) faults.Place)
 	return hits
 }
 
-// preventedCall returns the site that the node of a hit would have called next, by a run in which the fault does nothing.
+// preventedCall returns the site that the node of a hit calls next in a run where the fault does nothing.
 func preventedCall(p pool.Pool, t pool.Task, hit faults.Hit) faults.Place {
 	t = unobserved(t)
 	t.Window, t.Hits = hit.Fault.String(), hit.Fault.Class()

@@ -163,7 +163,8 @@ func (k Known) explain(p pool.Pool, r Remainder) *explanation {
 		if bug.Telltales != nil && !o.HasTaken(bug.Telltales()) {
 			continue
 		}
-		hits := slices.DeleteFunc(bug.hitsIn(o, next), func(hit faults.Hit) bool { return bug.harmsMore(p, r.Task, o, hit) })
+		harmsMore := func(hit faults.Hit) bool { return bug.harmsMore(p, r.Task, o, hit) }
+		hits := slices.DeleteFunc(bug.hitsIn(o, next), harmsMore)
 		if len(hits) == 0 || !bug.suffices(p, r.Task, o, hits[len(hits)-1].At) {
 			continue
 		}

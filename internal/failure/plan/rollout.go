@@ -205,7 +205,7 @@ func (r *Rollout) check(s Scenario) error {
 		if isPlain && len(s.Requests()) == 2+min(r.Upgraded, 1) && !slices.ContainsFunc(s.Steps, isSkip) {
 			return nil
 		}
-		problem = "is in use, so it needs two requests and a third for any upgraded nodes, and can only name a client besides"
+		problem = "is in use, so it needs two requests, or three with upgraded nodes, and can only name a client besides"
 	case first.Request == "":
 		problem = "is not racing, so the setup has to be followed by a request"
 	case len(s.Requests()) == 2 && (!r.HasAllUp() || slices.ContainsFunc(s.Steps, isSkip)):

@@ -88,7 +88,8 @@ type Outcome struct {
 	// Window and Hits answer the options that have these names.
 	Window *faults.Window `json:"window,omitempty"`
 	Hits   []faults.Hit   `json:"hits,omitempty"`
-	// Branches are the sorted lines at which the user's code has taken one. They come with Hits, unless the run is recorded.
+	// Branches has the sorted lines of the branches that the user's code has taken. It comes with Hits, unless the run
+	// is recorded.
 	Branches []string `json:"branches,omitempty"`
 	// Serial is nil unless the test uses workload.Serial.
 	Serial *Serial `json:"serial,omitempty"`

@@ -39,7 +39,7 @@ func (in *Injector) withholds(f Fault) bool {
 	return !isLeft
 }
 
-// AsInjected returns a plan whose faults lack the nodes that were spared. Each keeps its place, even if it was left out.
+// AsInjected returns a plan whose faults lack the nodes that were spared. Each fault keeps its place.
 func (in *Injector) AsInjected(plan []Fault) []Fault {
 	plan = slices.Clone(plan)
 	for i, f := range plan {

@@ -111,7 +111,8 @@ func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 	if f.Kind != cause.Class {
 		cause.Kind = f.Kind
 	}
-	if s.same(idle.Failure) { // a known bug strikes without this fault, which would so seem to do harm anywhere
+	// If a known bug gives the very same failure without this fault, the fault would seem to do harm anywhere.
+	if s.same(idle.Failure) && idle.Failure.Message == s.Smallest.Failure.Message {
 		cause.Sites, cause.Stray = []faults.Place{w.Struck.Place}, true
 		return cause, false
 	}
