@@ -63,13 +63,19 @@ func (m interim) withRemark(f Finding) Finding {
 func (m interim) failingWrite() []Finding {
 	last := m.Calls[len(m.Calls)-1]
 	isRepeat := len(m.Calls) > 1 && m.Calls[len(m.Calls)-2].Step == last.Step
-	switch {
-	case last.Outcome == Accepted:
-	case isRepeat && (last.Outcome == Refused || last.Outcome == Conflict): // the first attempt may have worked
-	case m.inOld.Responses[last.Step].Outcome == Accepted && m.inNew.Responses[last.Step].Outcome == Accepted:
-		return []Finding{m.failure(m.Actions[last.Action].Name, last.describe())}
+	if isRepeat && (last.Outcome == Refused || last.Outcome == Conflict) {
+		// The first attempt has had an effect, so its server was up. Without a response it may have worked.
+		last = m.Calls[len(m.Calls)-2]
+		const firstServerError = 500
+		if last.Status < firstServerError {
+			return nil
+		}
 	}
-	return nil
+	worksAlone := m.inOld.Responses[last.Step].Outcome == Accepted && m.inNew.Responses[last.Step].Outcome == Accepted
+	if last.Outcome == Accepted || !worksAlone {
+		return nil
+	}
+	return []Finding{m.failure(m.Actions[last.Action].Name, last.describe())}
 }
 
 // failingReads is like failingWrite for the GET requests. A 404 may be due to work that is still to be done.

@@ -61,3 +61,35 @@ func TestStatementThatWasPreparedBeforeTheMigration(t *testing.T) {
 		deployReplicas(w, db, serving(db, columns, 2), serving(db, columns, 3))
 	})
 }
+
+// The old release stores the order, and then fails on the new schema. So it refuses a second attempt.
+func TestWriteThatFailsAfterItsEffect(t *testing.T) {
+	onlyDeploy(t)
+	serving := func(db *database, schema *int, own int) func(context.Context, *sim.Node) error {
+		return func(ctx context.Context, _ *sim.Node) error {
+			*schema = max(*schema, own)
+			go shop{order: func(db *database, key string) error {
+				isRepeat := false
+				db.retry(func(d *data) {
+					isRepeat = len(d.Orders) > 0 // there is one seat
+					if !isRepeat {
+						d.add(key)
+					}
+				})
+				switch {
+				case isRepeat:
+					return errRefused
+				case *schema != own:
+					return errors.New("there is no such index")
+				}
+				return nil
+			}}.serve(db)
+			<-ctx.Done()
+			return nil
+		}
+	}
+	sim.Config{Planted: true, Expect: `^failing request: POST /orders/\$value gets 503`}.Test(t, func(w *sim.World) {
+		db, schema := new(database), new(0)
+		deployReplicas(w, db, serving(db, schema, 1), serving(db, schema, 2))
+	})
+}
