@@ -171,7 +171,7 @@ func (s *SpareSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 // runs may meet, whose budget may last for more worlds, or whose edits may have moved the faults.
 //
 // A baseline fits the worlds from which it was made, so only fresh ones show whether it is complete. These seeds end
-// when as many in a row as the test has have added nothing to it.
+// once a whole stretch of them has added nothing to it.
 type FurtherSeeds struct {
 	After *Seeds
 	// Extra is nil if the test has a fixed number of seeds.

@@ -21,7 +21,7 @@ type withoutKnown struct {
 	limitOf func(file string) results.Limit
 	// moved has the causes of files as they are in today's program, by their names; see accept.Relocate.
 	moved map[string]*plan.Cause
-	// telltales has those of the files that have been asked for them.
+	// telltales has the branches that the failures of files need, by their names; see search.Telltales.
 	telltales map[string][]string
 	// twins has what each file that needs no fault names in the twins of the latest world.
 	twins map[string]*search.Twins

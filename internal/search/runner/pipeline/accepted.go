@@ -55,7 +55,7 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 			otherNotes = append(otherNotes, note)
 		}
 	}
-	// One bug may have many files. A single one says enough, and the closest has this class of fault.
+	// One bug may have many files. A single one says enough, and one with this class of fault says the most.
 	if notes := slices.Concat(notesOnClass, otherNotes); len(notes) > 0 {
 		at.notes = append(at.notes, notes[0])
 	}
